@@ -172,7 +172,8 @@ class DeliverySync(Fact, frozen=True, kw_only=True):
     were changed after the last sync; `suspended`: the controller skips the delivery; `local`: someone synced files that
     are in no commit. `null` if the status is stale or malformed."""
     commits: list[SyncedCommit]
-    """The commits that were applied. Empty for a chart in a registry, and if `state` is `null`."""
+    """The commits that were applied. Empty for a chart in a registry, and if `state` is `null`. A commit that the status
+    only claims, as for an artifact, is omitted if it is on a production branch."""
     objects: list[str] | UnsetType = UNSET
     """For `edited`: the changed objects, such as `Deployment pay`, without those that have a difference in `applied`.
     Missing if the status names none."""

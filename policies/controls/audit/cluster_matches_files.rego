@@ -10,6 +10,7 @@
 #   - For Argo CD and Flux, it compares the address, revision, path, destination, overrides and sync settings
 #     of each production delivery. For inline values, a finding names only the keys.
 #   - It also reports a workload that is missing, or that runs another image than its delivery pins.
+#   - A workload that has left Git is a finding if Argo CD or Flux does not delete it.
 #   - If the files define deliveries of a cluster, a production delivery that is in no file is a finding. The
 #     root that applies these files is a note. Other objects that exist only in the cluster are skipped.
 # custom:

@@ -4,12 +4,15 @@
 #   - The control evaluates the commit that each production delivery has applied, according to its status in
 #     the cluster. This covers moved tags, and syncs to another revision.
 #   - For Argo CD, these are the last complete sync and a later operation. A dry run does not count. For Flux,
-#     it is the last applied revision.
+#     they are the last applied revision and later attempts, also after a failed health check. A failed build
+#     does not count.
 #   - A production branch is the default branch, a branch in `scope.production.branches`, or a branch that a
 #     delivery in the files follows. An older commit of such a branch passes.
 #   - A sync from a local folder fails, because its manifests are in no commit.
 #   - The result is unknown if the status is stale or malformed, or if the clone lacks the commit.
 #   - A chart from a registry has no commit, so it has no result.
+#   - Two commits are only claims: the one in the annotations of an artifact, and the one that Flux has last
+#     fetched for a chart without `reconcileStrategy: Revision`. They fail if they are unmerged, and never pass.
 #   - Everyone who can edit an Application can also write its status. `credentials.no_direct_access`
 #     finds these people.
 # related_resources:

@@ -5,7 +5,7 @@ from typing import Any, NamedTuple
 FILES, MERGED, IN_SYNC = "audit.cluster_matches_files", "duties.synced_commit_merged", "audit.deliveries_in_sync"
 PASS, FAIL, UNKNOWN = "pass", "fail", "unknown"
 NO_RESULT = ""
-"""A release is pending, or another control reports the cause. `Synced` and `Ready` alone never pass."""
+"""A release is pending, the commit is only a claim, or another control reports the cause. `Synced` and `Ready` alone never pass."""
 _APPLICATION, _WORKLOAD = "deliveries/Application/shop", "prod/Deployment/shop"
 
 
@@ -57,9 +57,9 @@ EXPECTED = {
     ),
     "flux-suspended": Expected(PASS, FAIL, _WORKLOAD, "Kustomization", is_path=True),
     "flux-unreadable": Expected(UNKNOWN, UNKNOWN, kind="Kustomization"),
-    "flux-release": Expected(PASS, PASS, kind="HelmRelease"),
-    "flux-release-inline": Expected(PASS, PASS, "deliveries/HelmRelease/shop", "HelmRelease", is_path=True),
-    "flux-release-drift": Expected(PASS, NO_RESULT, _WORKLOAD, "HelmRelease", is_path=True),
+    "flux-release": Expected(NO_RESULT, NO_RESULT, kind="HelmRelease"),
+    "flux-release-inline": Expected(NO_RESULT, NO_RESULT, "deliveries/HelmRelease/shop", "HelmRelease", is_path=True),
+    "flux-release-drift": Expected(NO_RESULT, NO_RESULT, _WORKLOAD, "HelmRelease", is_path=True),
 }
 
 

@@ -22,6 +22,8 @@ SOURCE_CHANGED = "sourceChanged"
 """Key in the status of an Application that is `true` if its sources have changed since the last sync."""
 UPDATER = "argocd-image-updater.argoproj.io/"
 KARGO = "kargo.akuity.io/authorized-stage"
+ORIGIN_URL, ORIGIN_REVISION = "org.opencontainers.image.source", "org.opencontainers.image.revision"
+"""The annotations in which `flux push artifact` records where the files are from."""
 _HTTP_PATH = re.compile(r"^(https?://[^/]*/).+")
 
 
@@ -78,7 +80,7 @@ _APPLICATION_STATUS = fields(
     "operationState.phase operationState.operation.sync.dryRun",
     {
         "history operationState.syncResult": _SYNCED,
-        "operationState.operation.sync.manifests": withhold,
+        "operationState.operation.sync.manifests operationState.operation.sync.resources": withhold,
         "resources": fields("kind namespace name status hook requiresPruning"),
     },
 )
@@ -90,8 +92,9 @@ _TARGET = fields("targetNamespace serviceAccountName kubeConfig.secretRef.name k
 _CHART = fields("chart version valuesFiles", {"sourceRef": _REFERENCE})
 _REPOSITORY = fields("ref.branch ref.tag ref.semver ref.name ref.commit ref.digest", {"url": _keep_address})
 _FLUX_STATUS = fields(
-    "observedGeneration conditions.type conditions.status lastAppliedRevision observedSourceArtifactRevision",
-    "helmChart inventory.entries.id",
+    "observedGeneration conditions.type conditions.status conditions.reason helmChart inventory.entries.id",
+    "lastAppliedRevision lastAppliedOriginRevision lastAttemptedRevision observedSourceArtifactRevision",
+    "artifact.revision",
 )
 
 COMPARED: dict[tuple[str, str], Mapping[str, Rule]] = {
@@ -125,6 +128,13 @@ COMPARED: dict[tuple[str, str], Mapping[str, Rule]] = {
     (FLUX_SOURCES, "HelmChart"): {"spec": _CHART},
 }
 """(API group, kind) -> the fields that are compared with the files."""
+_OTHER_FIELDS = {
+    "Kustomization": fields(
+        {"status.history": fields("lastReconciledStatus metadata.revision metadata.originRevision")}
+    ),
+    "OCIRepository": fields({"status.artifact.metadata": {ORIGIN_URL: _keep_address, ORIGIN_REVISION: keep}}),
+    "HelmChart": fields("spec.reconcileStrategy"),
+}
 _LISTED_KINDS = WORKLOADS | {kind for _, kind in COMPARED}
 
 
@@ -137,7 +147,7 @@ def build_rules(identity: Mapping[str, Rule]) -> dict[tuple[str, str], Rule]:
             {"status": _APPLICATION_STATUS, "operation": withhold} if key[0] == ARGO else {"status": _FLUX_STATUS}
         )
         rule = fields(identity, compared, marks, "spec.suspend", {} if key[1] == "ApplicationSet" else state)
-        rules[key] = partial(_select_delivery, rule=rule)
+        rules[key] = partial(_select_delivery, rule=fields(rule, _OTHER_FIELDS.get(key[1], {})))
     return rules
 
 
@@ -147,15 +157,25 @@ def _select_delivery(item: Any, rule: Rule) -> Any:
     status = kept.get("status")
     if not isinstance(status, dict):
         return kept
-    if isinstance(history := status.get("history"), list) and history:
-        status["history"], last = history[-1:], item["status"]["history"][-1]
-        status.setdefault(SOURCE_CHANGED, _has_other_sources(item.get("spec"), last))
+    if "sync" in status:
+        _keep_last_sync(status, item)
     if isinstance(resources := status.get("resources"), list):
         status["resources"] = [each for each in resources if isinstance(each, dict) and _is_relevant(each)]
     if isinstance(inventory := status.get("inventory"), dict) and isinstance(inventory.get("entries"), list):
         entries = (each for each in inventory["entries"] if isinstance(each, dict))
         inventory["entries"] = [each for each in entries if str(each.get("id")).rpartition("_")[2] in _LISTED_KINDS]
     return kept
+
+
+def _keep_last_sync(status: dict[str, Any], application: Any) -> None:
+    """Reduce the kept history of an Application to its last entry, and record whether the sources have changed since."""
+    if isinstance(history := status.get("history"), list) and history:
+        status["history"], last = history[-1:], application["status"]["history"][-1]
+    else:
+        operation = application["status"].get("operationState")
+        last = operation.get("syncResult") if isinstance(operation, dict) else None
+    if last is not None:
+        status.setdefault(SOURCE_CHANGED, _has_other_sources(application.get("spec"), last))
 
 
 def _has_other_sources(spec: Any, last_sync: Any) -> bool:

@@ -27,11 +27,9 @@ def read_status(obj: Object, read_at: str) -> Status:
     status, skipped = obj.node.get("status") or obj.node, obj.node.get("metadata", "annotations", SKIP_RECONCILE)
     found = _read_syncs(obj, status)
     if skipped is not None and skipped.text.lower() in _TRUE:  # its status is stale, but nothing was synced since
-        return (
-            found
-            if found.state == "local"
-            else Status(state="suspended", at=obj.at(skipped), revisions=found.revisions)
-        )
+        if found.state == "local":
+            return found
+        return Status(state="suspended", at=obj.at(skipped), revisions=found.revisions, claimed=found.claimed)
     if reason := _explain_unusable(status, read_at):
         return Status(state=None, at=obj.at(status), reason=reason, hint=_REFRESH.format(obj.name))
     return found
@@ -50,8 +48,11 @@ def _read_syncs(obj: Object, status: Node) -> Status:
     if not all(COMMIT.fullmatch(each.commit) for each in revisions):
         return Status(state=None, at=at, reason="its last sync names no commit", hint=_REFRESH.format(obj.name))
     phase = "" if _is_dry_run(status) else status.text_at("operationState", "phase")
-    is_changing = status.text_at(SOURCE_CHANGED) == "true" or not list(items(status, "history"))
-    if obj.node.get("operation") is not None or phase == "Running":
+    is_running = obj.node.get("operation") is not None or phase == "Running"
+    if not _has_complete_sync(status) and (is_running or not is_synced):  # the other objects can be from any commit
+        return Status(state="pending", at=at, claimed=revisions, is_changing=True)
+    is_changing = status.text_at(SOURCE_CHANGED) == "true"
+    if is_running:
         return Status(state="pending", at=at, revisions=revisions, is_changing=is_changing)
     if is_synced:
         matched = [each for each in _list_commits(obj, comparison) if COMMIT.fullmatch(each.commit)]
@@ -77,6 +78,13 @@ def _explain_unusable(status: Node, read_at: str) -> str:
 
 def _is_dry_run(status: Node) -> bool:
     return status.text_at("operationState", "operation", "sync", "dryRun") == "true"
+
+
+def _has_complete_sync(status: Node) -> bool:
+    """Return whether the status has a sync of all objects. With `revisionHistoryLimit: 0`, it has only the last operation."""
+    is_partial = bool(status.text_at("operationState", "operation", "sync", "resources"))
+    has_succeeded = status.text_at("operationState", "phase") == "Succeeded"
+    return bool(list(items(status, "history"))) or (has_succeeded and not is_partial)
 
 
 def _list_syncs(status: Node) -> list[Node]:

@@ -4,7 +4,6 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.applied.sources import has_other_destination
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes import Config, OtherFacts
 from auditor.collectors.kubernetes.live.survey import Reading
@@ -73,6 +72,7 @@ def _list_items(
         elif found is not None:
             yield found
         compared |= contents.compare(each, manifests)
+    compared |= differences.list_removed()
     yield from (compared | dict(differences.list_missing())).items()
     yield from contents.list_updates()
 
@@ -107,10 +107,9 @@ def _list_reported(compared: Mapping[str, Applied], production: Production) -> d
 
 def _list_unreported(delivery: Running, status: Status, reported: Mapping[Listed, set[str]]) -> list[Listed] | None:
     """Return the edited objects that have no other finding, None if the status does not name them."""
-    is_remote = has_other_destination(delivery.obj)
 
     def is_reported(listed: Listed) -> bool:
-        return listed in reported and (is_remote or delivery.cluster in reported[listed])
+        return listed in reported and (delivery.is_remote or delivery.cluster in reported[listed])
 
     if status.objects:
         return [each for each in status.objects if not is_reported(each)]

@@ -46,8 +46,11 @@ class SyncedCommits:
             )
         runs_own_code = any(each.own for fact in delivery.workloads.values() for each in fact.containers)
         commits = []
-        for url, commit, at in status.revisions:
+        for revision in (*status.revisions, *status.claimed):
+            url, commit, at = revision
             place = self._locate(remote_name(url) or url, commit)
+            if place.branch and revision in status.claimed:
+                continue  # a claim proves nothing
             if not place.is_read and not runs_own_code:
                 continue  # software of a third party
             commits.append(
@@ -87,7 +90,8 @@ class SyncedCommits:
 
     def is_unreviewed(self, status: Status) -> bool:
         """Return whether a delivery has applied a local folder, or a commit that is on no production branch."""
-        branches = (self._locate(remote_name(url) or url, commit).branch for url, commit, _ in status.revisions)
+        revisions = (*status.revisions, *status.claimed)
+        branches = (self._locate(remote_name(url) or url, commit).branch for url, commit, _ in revisions)
         return status.state == "local" or "" in branches
 
     def list_checkouts(self, revisions: Iterable[Revision]) -> list[tuple[Path, str]]:

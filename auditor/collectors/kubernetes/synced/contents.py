@@ -6,7 +6,6 @@ from posixpath import basename
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.applied.sources import has_other_destination
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.analysis.readiness.footprint import name_image
 from auditor.collectors.kubernetes import OtherFacts
@@ -80,7 +79,7 @@ class Contents:
         """Yield the production workloads that the status of a delivery lists, but that its cluster lacks."""
         status, match = self._releases.get_status(delivery), self._production.find_definition(delivery)
         may_be_new = status.state == "pending" and not self._production.list_files(delivery)
-        if status.state is None or may_be_new or has_other_destination(delivery.obj):
+        if status.state is None or may_be_new or delivery.is_remote:
             return
         kinds = _PERMANENT_KINDS.difference(
             each.unlisted_resource[1] for each in self._clusters[delivery.cluster].unread

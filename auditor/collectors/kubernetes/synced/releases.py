@@ -7,7 +7,6 @@ from itertools import product
 from os.path import relpath
 from pathlib import Path
 
-from auditor.analysis.kubernetes.applied.sources import has_other_destination
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes.gitops.commit_paths import CommitPaths
 from auditor.collectors.kubernetes.live.delivery_fields import ARGO
@@ -100,7 +99,7 @@ class Releases:
         `unapplied`: the files of the deliveries that are missing.
         """
         applying = {
-            ("" if has_other_destination(running.obj) else running.cluster, uri): running
+            ("" if running.is_remote else running.cluster, uri): running
             for running in production.objects
             if running.deploys
             for uri in production.list_files(running)

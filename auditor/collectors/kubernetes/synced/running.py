@@ -1,12 +1,13 @@
 """Joins the deliveries of the running clusters with their workloads, and selects those of production."""
 
-from collections.abc import Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.applied.flux_sources import FluxSources
-from auditor.analysis.kubernetes.applied.sources import has_other_destination, list_declared
+from auditor.analysis.kubernetes.applied.sources import has_other_destination, list_declared, read_cluster
 from auditor.analysis.kubernetes.applied.walk import find_reachable
 from auditor.analysis.kubernetes.objects import ManifestGap, Manifests, Object
 from auditor.analysis.kubernetes.values import items
@@ -39,6 +40,10 @@ class Running(Struct, kw_only=True, eq=False):
     listed: set[Listed]
     workloads: dict[str, Workload] = {}
     """The production workloads that it applies, in any cluster."""
+    removed: dict[str, Workload] = {}
+    """The production workloads that carry its mark, although its source no longer has them."""
+    is_remote: bool = False
+    """Whether it deploys to another cluster than its own."""
     parent: Running | None = None
     """The delivery that applies the object itself, or the ApplicationSet that generates it."""
     sources: list[Running] = []
@@ -66,11 +71,16 @@ class Running(Struct, kw_only=True, eq=False):
         is_beside_controller = obj.node.text_at("status", "controllerNamespace") in {"", obj.namespace}
         return [f"{obj.kind}/{obj.namespace}_{obj.name}", *([f"{obj.kind}/{obj.name}"] if is_beside_controller else [])]
 
-    def applies(self, cluster: str, listed: Listed) -> bool:
-        """Return whether it applies an object that refers to it. Charts and copies of objects have such labels too."""
+    @property
+    def destination(self) -> tuple[str, str, str]:
+        """Return what identifies the cluster to which it deploys. Any name can stand for its own cluster."""
+        node = self.obj.node
+        return self.cluster, self.obj.namespace, read_cluster(node) or node.text_at("spec", "destination", "server")
+
+    def lists(self, listed: Listed) -> bool:
+        """Return whether its status confirms an object that carries its mark. Charts and copies have such labels too."""
         lists_objects = self.obj.group == ARGO or self.obj.node.get("status", "inventory") is not None
-        is_in_destination = (cluster != self.cluster) == has_other_destination(self.obj)
-        return is_in_destination and (listed in self.listed or not lists_objects)
+        return listed in self.listed or not lists_objects
 
 
 def find_unread(manifests: Manifests, *, is_argo: bool) -> ManifestGap | None:
@@ -89,20 +99,21 @@ class RunningDeliveries:
         for each in self.all:
             for name in each.tracking_names if each.deploys else ():
                 self._by_name.setdefault(name, []).append(each)
-        for identity, fact in workloads.items():
-            cluster = container_of(identity, clusters)
-            if not fact.ended and self.is_production(cluster, fact.namespace):
-                for each in self._find(fact.tracked_by or [], cluster, Listed(fact.kind, fact.namespace, fact.name)):
-                    each.workloads[identity] = fact
+        self._targets: dict[tuple[str, str, str], set[str]] = defaultdict(set)
+        """Destination -> the clusters that have objects of its deliveries."""
+        unowned = self._connect_workloads(workloads, clusters)
         self._connect_objects()
+        for each in self.all:
+            each.is_remote = has_other_destination(each.obj) and self._targets[each.destination] != {each.cluster}
+        self._connect_removed(unowned, clusters)
 
     def is_production(self, cluster: str, namespace: str) -> bool:
         return is_production(cluster, self._scope) and matches_any(self._scope.production.namespaces, namespace)
 
     def find_namespaces(self, delivery: Running) -> set[str]:
         """Return the production namespaces that a delivery changes. Only workloads show what another cluster is."""
-        found = {fact.namespace for fact in delivery.workloads.values()}
-        if delivery.deploys and not has_other_destination(delivery.obj):
+        found = {fact.namespace for fact in (*delivery.workloads.values(), *delivery.removed.values())}
+        if delivery.deploys and not delivery.is_remote:
             named = {release.namespace for _, _, release in list_declared(delivery.obj)}
             named.update(each.namespace for each in delivery.listed)
             found.update(name for name in named if name and self.is_production(delivery.cluster, name))
@@ -113,8 +124,42 @@ class RunningDeliveries:
         found = find_reachable([delivery], lambda each: [*filter(None, [each.parent]), *each.sources])
         return [delivery, *sorted(set(found) - {delivery}, key=lambda each: each.id)]
 
-    def _find(self, trackers: list[str], cluster: str, listed: Listed) -> Iterator[Running]:
-        return (each for name in trackers for each in self._by_name.get(name, ()) if each.applies(cluster, listed))
+    def _list_marked(self, trackers: Iterable[str], cluster: str) -> list[Running]:
+        """Return the deliveries to which the marks of an object in a cluster can refer."""
+        named = (each for name in trackers for each in self._by_name.get(name, ()))
+        return [each for each in named if each.cluster == cluster or has_other_destination(each.obj)]
+
+    def _find_owners(self, trackers: Iterable[str], cluster: str, listed: Listed) -> list[Running]:
+        """Return the deliveries that apply an object. Other clusters can have a delivery with the same name."""
+        listing = [each for each in self._list_marked(trackers, cluster) if each.lists(listed)]
+        owners = [each for each in listing if each.cluster == cluster] or listing
+        for each in owners:
+            self._targets[each.destination].add(cluster)
+        return owners
+
+    def _connect_workloads(
+        self, workloads: Mapping[str, Workload], clusters: Mapping[str, Manifests]
+    ) -> dict[str, Workload]:
+        """Add the production workloads to their deliveries, and return those without one."""
+        unowned = {}
+        for identity, fact in workloads.items():
+            cluster = container_of(identity, clusters)
+            owners = self._find_owners(fact.tracked_by or (), cluster, Listed(fact.kind, fact.namespace, fact.name))
+            if not fact.ended and self.is_production(cluster, fact.namespace):
+                for each in owners:
+                    each.workloads[identity] = fact
+                if not owners:
+                    unowned[identity] = fact
+        return unowned
+
+    def _connect_removed(self, unowned: Mapping[str, Workload], clusters: Mapping[str, Manifests]) -> None:
+        created = {name: set(_list_created(manifests)) for name, manifests in clusters.items()}
+        for identity, fact in unowned.items():
+            cluster, listed = container_of(identity, clusters), Listed(fact.kind, fact.namespace, fact.name)
+            for each in self._list_marked(fact.tracked_by or (), cluster):
+                targets = self._targets[each.destination] if each.is_remote else {each.cluster}
+                if cluster in targets and listed not in created[cluster] and _has_removed(each.obj, listed):
+                    each.removed[identity] = fact
 
     def _connect_objects(self) -> None:
         by_object = {id(each.obj): each for each in self.all}
@@ -129,7 +174,7 @@ class RunningDeliveries:
                     if it.text_at("kind") == "ApplicationSet"
                 )
                 generating = filter(None, (sets.get((cluster, obj.namespace, it.text_at("name"))) for it in owners))
-                applying = self._find(list(list_trackers(obj)), cluster, Listed(obj.kind, obj.namespace, obj.name))
+                applying = self._find_owners(list_trackers(obj), cluster, Listed(obj.kind, obj.namespace, obj.name))
                 each.parent = next((it for it in (*generating, *applying) if it is not each), None)
                 if each.deploys and obj.group != ARGO:
                     each.sources = [by_object[id(source)] for source in flux.find_sources(obj)]
@@ -143,6 +188,25 @@ def _list_objects(cluster: str, manifests: Manifests) -> Iterator[Running]:
         for number, obj in enumerate(same, 1):
             identity = name if number == 1 else f"{name} ({number})"
             yield Running(id=identity, cluster=cluster, obj=obj, listed=set(_list_applied(obj)))
+
+
+def _list_created(manifests: Manifests) -> Iterator[Listed]:
+    """Yield the hooks of Helm, and the objects of operators, which often copy the labels of their owner."""
+    for obj in manifests.objects:
+        metadata = obj.node.get("metadata") or obj.node
+        if any(items(metadata, "ownerReferences")) or metadata.text_at("annotations", "helm.sh/hook"):
+            yield Listed(obj.kind, obj.namespace, obj.name)
+
+
+def _has_removed(delivery: Object, listed: Listed) -> bool:
+    """Return whether an object that a delivery does not list has left its source. Flux only omits it from the inventory."""
+    if delivery.group != ARGO:
+        return True
+    return any(
+        each.text_at("requiresPruning") == "true" and each.text_at("hook") != "true"
+        for each in items(delivery.node, "status", "resources")
+        if Listed(*map(each.text_at, Listed._fields)) == listed
+    )
 
 
 # upstream: fluxcd/cli-utils pkg/object/objmetadata.go, since 0.36

@@ -10,7 +10,7 @@ from auditor.model.place import At
 
 
 class Revision(NamedTuple):
-    """A commit that was applied, with the address of its repository."""
+    """A commit in a status, with the address of its repository."""
 
     url: str
     commit: str
@@ -23,8 +23,11 @@ class Status(Struct, frozen=True, kw_only=True):
     state: SyncState | None
     at: At
     revisions: list[Revision] = []
+    """The commits whose content can be in the cluster. An unfinished sync adds one."""
+    claimed: list[Revision] = []
+    """Commits that the status names, although the cluster can have other content. They can give a finding, but no pass."""
     matched: list[Revision] = []
-    """The later commits with which the controller has found no difference. Empty if there are none."""
+    """The later commits in which the controller has found nothing to apply. Empty if there are none."""
     objects: list[Listed] = []
     is_changing: bool = False
     """Whether more than a commit can explain a difference: no sync has completed, or the source has changed since."""
