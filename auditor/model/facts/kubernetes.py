@@ -166,7 +166,8 @@ class Difference(Record, frozen=True, kw_only=True):
     live_at: At
     """Location in the response of the API server."""
     is_inline: bool | UnsetType = UNSET
-    """`true` for a key of inline values or patches. They can contain secrets, so `written` and `live` are empty."""
+    """`true` for a field whose value is not stored, such as a key of inline values. It can contain secrets, so `written`
+    and `live` are empty."""
 
 
 class Applied(Fact, frozen=True, kw_only=True):

@@ -94,6 +94,16 @@ def test_another_spelling_is_no_difference(audit, company, change):
     assert not results(audit())
 
 
+def test_only_the_name_of_another_field_is_recorded_and_a_replay_finds_it(auditor, clusters, company):
+    company.pay["spec"]["syncPolicy"] = {"managedNamespaceMetadata": {"labels": {"verify": "CANARY"}}}
+    clusters("prod-us", company.list_objects())
+    report = report_of(auditor, *CONTEXT, "--record", "recorded")
+    recorded = b"".join(each.read_bytes() for each in (company.folder / "recorded").rglob("*") if each.is_file())
+    assert "`spec.syncPolicy.managedNamespaceMetadata` in the cluster is not as in pay.yaml" in json.dumps(report)
+    assert b"CANARY" not in recorded + json.dumps(report).encode()
+    assert results(report_of(auditor, *CONTEXT, "--replay", "recorded")) == results(report) == {(MATCHES, PAY)}
+
+
 def test_the_path_belongs_to_the_repository_that_builds_the_image(auditor, clusters, tmp_path):
     (tmp_path / "platform").mkdir()
     company = Company(tmp_path / "platform")

@@ -1,4 +1,4 @@
-"""Compares the inline values of deliveries with those in files, without storing a value or its hash."""
+"""Compares the inline values and other dropped fields of deliveries with files, without storing a value or its hash."""
 
 from collections.abc import Callable
 from contextlib import suppress

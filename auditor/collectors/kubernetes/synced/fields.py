@@ -1,6 +1,7 @@
 """Compares the fields of a delivery in a file with those in the cluster.
 
-Each value counts, unlike in `matching`: for a chart, `false` is not the same as a missing key.
+Each value counts, unlike in `matching`: for a chart, `false` is not the same as a missing key. Inline values and the
+fields that are not stored can contain secrets, so only their keys are named.
 """
 
 import re
@@ -12,8 +13,9 @@ from typing import Any, NamedTuple
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import is_open
 from auditor.collectors.kubernetes.live.delivery_fields import COMPARED
-from auditor.collectors.kubernetes.live.field_rules import select
+from auditor.collectors.kubernetes.live.field_rules import Rule, select
 from auditor.collectors.kubernetes.live.inline_values import InlineValues, Names
+from auditor.collectors.kubernetes.synced.other_fields import list_other_fields
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.redact import MARK
 from auditor.readers.text.yaml import TextError, parse
@@ -24,6 +26,10 @@ _SETTINGS = frozenset(
     {
         *("destination", "driftDetection", "ignoreDifferences", "kubeConfig", "path", "project", "prune"),
         *("serviceAccountName", "syncPolicy", "targetNamespace"),
+        *("accessFrom", "certSecretRef", "decryption", "deletionPolicy", "dependsOn", "finalizers", "force"),
+        *("healthCheckExprs", "healthChecks", "info", "install", "labels", "maxHistory", "persistentClient"),
+        *("provider", "proxySecretRef", "reconcileStrategy", "revisionHistoryLimit", "rollback", "secretRef"),
+        *("strategy", "test", "uninstall", "upgrade", "wait", "waitStrategy"),
     }
 )
 """Keys that decide how and where reviewed content is applied. All others decide what the content is."""
@@ -33,6 +39,7 @@ _IMAGE_PARAMETER = re.compile(r"(?i)(?:image|image\.(?:name|repository)|tag|dige
 # upstream: kubernetes-sigs/kustomize api/hasher/hasher.go, since 3.0
 _NAME_HASH = re.compile(r"-[245-9bcdfghkmt]{10}")
 """What Kustomize appends to the name of a generated ConfigMap or Secret."""
+_REFERENCES = frozenset({"certSecretRef", "proxySecretRef", "secretRef", "substituteFrom", "valuesFrom"})
 _NAMED_LEVELS = 3
 """Number of keys that a finding names inside of inline values."""
 
@@ -66,23 +73,39 @@ def list_differences(written: Object, live: Object, inline_values: InlineValues)
         if not _is_rendered_as(expected.get(path, ""), found.get(path, ""), path, written)
     ]
     hidden = [path for path, value in expected.items() if value == found.get(path) and value.endswith(MARK)]
-    if not hidden:
-        return differing
 
     def find_names(spec: Any) -> Names:
-        return [[*path, *keys] for path in hidden for keys in _compare_values(data, {"spec": spec}, path, written)]
+        names = [
+            [*path, *keys]
+            for path in hidden
+            for keys in _compare_values(_get(data, path), _get({"spec": spec}, path), path, written)
+        ]
+        return names + _compare_other_fields(data.get("spec"), spec, rule["spec"], written)
 
     names = inline_values.compare(live, written, find_names)
-    if names is None:
-        return None
-    inline = ((path, tuple(name)) for path in hidden for name in names if tuple(name[: len(path)]) == path)
-    return differing + [Differing(path, name[len(path) :], is_inline=True) for path, name in inline]
+    if names is None:  # a recording of an earlier release, or of other files
+        return None if hidden else differing
+    for name in map(tuple, names):
+        path = next((each for each in hidden if name[: len(each)] == each), name)
+        differing.append(Differing(path, name[len(path) :], is_inline=True))
+    return differing
+
+
+def _compare_other_fields(written: Any, live: Any, rule: Rule, obj: Object) -> Names:
+    """Return the fields that differ between two versions of a `spec`, except those that a rule keeps."""
+    expected, found = (dict(list_other_fields(each, rule, ("spec",))) for each in (written, live))
+    paths = {**expected, **found}
+    return [list(path) for path in paths if _compare_values(expected.get(path), found.get(path), path, obj)]
 
 
 def _is_rendered_as(expected: str, found: str, path: Path, written: Object) -> bool:
-    if "valuesFrom" in path and found.startswith(expected) and _NAME_HASH.fullmatch(found.removeprefix(expected)):
-        return True
-    return expected == found or _has_variable(expected, written)
+    return expected == found or _has_name_hash(expected, found, path) or _has_variable(expected, written)
+
+
+def _has_name_hash(expected: str, found: str, path: Path) -> bool:
+    """Return whether a reference has the name that Kustomize has given to a generated ConfigMap or Secret."""
+    is_reference = path[-1:] == ("name",) and not _REFERENCES.isdisjoint(path)
+    return is_reference and found.startswith(expected) and bool(_NAME_HASH.fullmatch(found.removeprefix(expected)))
 
 
 def _has_variable(value: str, written: Object) -> bool:
@@ -120,8 +143,10 @@ def _normalize(key: str, text: str) -> str:
 
 
 def _compare_values(written: Any, live: Any, path: Path, obj: Object) -> list[Path]:
-    """Return the keys below a path whose values differ."""
-    expected, found = (dict(_flatten_values(_get(each, path), ())) for each in (written, live))
+    """Return the keys that differ between two values at a path."""
+    expected, found = (dict(_flatten_values(each, ())) for each in (written, live))
+    renamed = [it for it in expected if _has_name_hash(expected[it], found.get(it, ""), (*path, *it))]
+    found |= {keys: expected[keys] for keys in renamed}
     unset = "" if obj.kind == "ApplicationSet" else None  # its controller adds an empty template to each generator
     differing = (keys for keys in {**expected, **found} if expected.get(keys, unset) != found.get(keys, unset))
     variables = {keys for keys, value in expected.items() if _has_variable(value, obj)}
