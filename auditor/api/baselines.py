@@ -31,6 +31,7 @@ from auditor.policy.baseline import as_entry, record_findings, with_current_ids,
 from auditor.readers.git.history import History
 from auditor.readers.git.uncommitted import list_uncommitted
 from auditor.readers.text.files import Unreadable, git_root
+from auditor.reports.common.joined import list_both_sides
 from auditor.reports.common.words import one_line, sentences
 from auditor.version import full_version
 from auditor.words import join_words, plural
@@ -74,10 +75,10 @@ def _update(project: Project, runtime: Runtime, *, probe: bool) -> list[Known]:
     configuration, file = project.configuration, project.configuration.baseline
     evidence = collect_completely(project, runtime, probe=probe)
     report = run_policies(evidence, project.library, runtime)
-    current, before = record_findings(report), {line.key: as_entry(line) for line in report.known}
+    current, before = record_findings(report), {line.key: as_entry(line) for line in report.baseline_entries}
     entries = {
         line.key: _reduce(entry, current[line.key], report) if line.state == "known" else entry
-        for line, entry in zip(report.known, before.values(), strict=True)
+        for line, entry in zip(report.baseline_entries, before.values(), strict=True)
         if line.state != "mended"
     }
     origin = baseline.read(file).origin or Origin()
@@ -139,7 +140,8 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
     evidence = collect_completely(project, runtime, probe=probe)
     report = run_policies(evidence, project.library, runtime)
     problem = find_problem(report, name)
-    keys = {result.key for result in problem.own_results} - {line.key for line in report.known if line.state == "known"}
+    keys = {result.key for result in list_both_sides(report, problem.own_results)}
+    keys -= {line.key for line in report.known if line.state == "known"}
     if not keys:
         return [f"Problem {problem.id} is already in {file}: {problem.title}"]
     results = [result for result in report.results if result.key in keys]
@@ -158,7 +160,8 @@ def add_problem(folder: Path | None, name: str, runtime: Runtime, *, probe: bool
     if (data := edited.data) is None:
         data = baseline.render([], replace(describe_origin(configuration, evidence), selected=True)).encode()
     edited.write(extend_list(file, data, "known", entries, replaced))
-    accepted = describe_accepted([(problem, results)], f"Added {plural(len(results), 'finding')} to {file}.")
+    counted = [result for result in results if result.repeats not in keys]
+    accepted = describe_accepted([(problem, counted)], f"Added {plural(len(counted), 'finding')} to {file}.")
     return [*accepted, *describe_remaining([problem]), RENUMBERED]
 
 

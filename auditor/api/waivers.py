@@ -56,6 +56,7 @@ from auditor.policy.library import aliases
 from auditor.policy.waivers import SOUND, find_fault, is_past_event, names_accounts
 from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.joined import list_both_sides
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.words import one_line
 from auditor.version import parse_version
@@ -228,12 +229,12 @@ def _refuse_numbers_of_other_release(names: Sequence[str], saved: Report) -> Non
 
 def _select_targets(problems: Mapping[str, Problem], events: Sequence[Event], report: Report) -> _Targets:
     """Return the results of these problems and events that fail in a report."""
-    failed = {result.key: result for result in report.results if result.status == "fail"}
+    failed = {result.key for result in report.results if result.status == "fail"}
     failing_problems = []
     accepted_problem_ids = []
     named_results: list[Result] = []
     for problem_id, problem in problems.items():
-        results = [failed[result.key] for result in problem.own_results if result.key in failed]
+        results = [result for result in list_both_sides(report, problem.own_results) if result.key in failed]
         if results:
             failing_problems.append((problem, _with_companions(results, report)))
             named_results += results
@@ -324,7 +325,9 @@ def _check_coverage(
             f"Fix the finding, or run `auditor baseline --problem {problem_ids[control, aspect, subject]}`.",
         )
     # A waiver applies to all aspects of its control, and another aspect can belong to another problem.
-    if unintended := newly_waived - problem_ids.keys():
+    # It is the same problem if the other aspect has only defects of the named results.
+    same = {each.key for each in before.results if each.findings and all(it.same_as for it in each.findings)}
+    if unintended := newly_waived - problem_ids.keys() - same:
         control, aspect, subject = min(unintended)
         problem_id = _find_problem_id(control, subject, problem_ids)
         raise UsageError(

@@ -97,7 +97,7 @@ def compare(sides: Sides) -> Comparison:
     with_unlisted = {repository_of(difference.subject) for difference in sides.unlisted}
     comparison = Comparison(
         old=Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256),
-        differences=dangers.mark_fixed(differences, obscured),
+        differences=_mark_repeated(dangers.mark_fixed(differences, obscured), before, after),
         causes=add_renamed(causes, before, after),
         fewer_people=fewer_people,
         services=without_unproven_fixes(services, new, obscured),
@@ -156,7 +156,7 @@ def _compare_pairs(
         difference = compare_results(key, old, new, sides, has_new_outsider_path=has_new_outsider_path)
         if difference is not None:
             differences.append(difference)
-        elif old is not None and new is not None and _needs_attention(new):
+        elif old is not None and new is not None and _needs_attention(new) and not new.repeats:
             unchanged[new.status] += 1
     return differences, unchanged
 
@@ -231,6 +231,17 @@ def _find_lost_evidence(differences: list[Difference], sides: Sides) -> tuple[li
     losses = Losses(sides.old, sides.new, sides.all_renamed, sides.changes)
     lost_evidence = losses.find({difference.key for difference in verdict.select_blocking(differences, sides.new)})
     return losses.without_used_waivers(differences, lost_evidence), lost_evidence
+
+
+def _mark_repeated(differences: list[Difference], before: Results, after: Results) -> list[Difference]:
+    """Mark the differences of a cluster that the files have too, because both sides got or lost the same defect."""
+    changes = {each.key: (each.change, each.upgrade) for each in differences}
+
+    def is_repeated(key: Key) -> bool:
+        first_keys = (side[key].repeats for side in (before, after) if key in side)
+        return any(first and changes.get(first) == changes[key] for first in first_keys)
+
+    return [replace(each, repeated=True) if is_repeated(each.key) else each for each in differences]
 
 
 def _sort_differences(differences: Iterable[Difference], sides: Sides) -> list[Difference]:

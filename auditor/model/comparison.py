@@ -151,6 +151,8 @@ class Difference(Record, frozen=True, kw_only=True):
     whether the version or another change is the cause. Missing otherwise."""
     new_safeguard: bool | UnsetType = UNSET
     """`true` if the finding only shows that a new safeguard is not complete yet, which `why` states. Missing otherwise."""
+    repeated: bool | UnsetType = UNSET
+    """`true` if another difference reports this change for the same defect in the files. Missing otherwise."""
 
     @property
     def is_regression(self) -> bool:

@@ -45,6 +45,8 @@ NOT_OBSERVED = "not seen in a running cluster"
 """End of the description of an image that only files refer to."""
 DRIFT_PREFIX = "Manifests: "
 """The start of the description of a resource whose manifests and cluster have different results."""
+BOTH_SIDES = "In the files and in the cluster."
+"""The description of a resource whose defects are all on both sides."""
 
 
 class FindingStep(Record, frozen=True, kw_only=True):
@@ -53,6 +55,26 @@ class FindingStep(Record, frozen=True, kw_only=True):
     text: str
     """What happens there."""
     at: At
+
+
+class OtherSide(Record, frozen=True, kw_only=True):
+    """For a finding in the files, the same defect in a running cluster, and the reverse."""
+
+    control: str
+    """ID of the control that found it."""
+    aspect: Aspect
+    """Evidence that was evaluated."""
+    subject: str
+    """ID of the resource on that side."""
+    at: At
+    """Location on that side."""
+    object_id: str = ""
+    """The Kubernetes object that `at` points to, as in a finding."""
+
+    @property
+    def key(self) -> Key:
+        """Return the key of the result on that side."""
+        return self.control, self.aspect, self.subject
 
 
 class Finding(Record, frozen=True, kw_only=True):
@@ -95,6 +117,13 @@ class Finding(Record, frozen=True, kw_only=True):
     """Whether the prerequisite still protects the service. Missing if `safeguard` of the control applies."""
     fix_at: At | UnsetType = UNSET
     """Location of the line that the fix changes. Missing if it is `at`, or if it is unknown."""
+    same_as: list[OtherSide] | UnsetType = UNSET
+    """Where else the object has this defect, if both the files and a running cluster have it. Missing otherwise."""
+
+    @property
+    def is_repeated(self) -> bool:
+        """Return whether it only adds a location in a cluster to a finding in the files."""
+        return any(side.aspect == "design" for side in self.same_as or ())
 
     @property
     def whole_fix(self) -> str:
@@ -172,6 +201,19 @@ class Result(Record, frozen=True, kw_only=True, gc=False):
     def key(self) -> Key:
         """Return what identifies the result in every report: control, aspect and resource."""
         return self.control, self.aspect, self.subject
+
+    @property
+    def repeats(self) -> Key | None:
+        """Return the key of the result for the files that has all findings of this one. None if there is none."""
+        if not self.findings or not all(finding.is_repeated for finding in self.findings):
+            return None
+        return next(side.key for side in self.findings[0].same_as or ())
+
+    @property
+    def aspects(self) -> list[Aspect]:
+        """Return its aspect, and that of the other side if this has one of its defects too."""
+        others = (side.aspect for finding in self.findings for side in finding.same_as or ())
+        return sorted({self.aspect, *others})
 
     @property
     def identity(self) -> str:
@@ -365,6 +407,9 @@ class KnownLine(Known, frozen=True, kw_only=True):
     state: State
     """`known`: it still fails in the same way, and does not affect the exit code; `worse`: it exceeds this entry,
     and affects the exit code; `mended`: it is fixed; `open`: its current state is unknown."""
+    inherited: bool | UnsetType = UNSET
+    """`true` if the baseline has no entry for this result, but one for the same defect in the files or in the cluster.
+    Missing otherwise."""
 
 
 class Prerequisite(Record, frozen=True, kw_only=True):
@@ -546,6 +591,10 @@ class Report(Record, frozen=True, kw_only=True):
     Missing in the JSON if there are none."""
     results: list[Result] = []
     """Results of all controls."""
+    joined: list[Result] = []
+    """The complete results of running clusters that have a defect of the files. `results` and the totals contain each
+    such defect once, as a finding of the files with `same_as`. Missing in the JSON if there are none. The Python API
+    has these results in `results` instead."""
     problems: list[ProblemLine] = []
     """The failed results by cause, the most important first. Each is in exactly one problem. The list is derived
     whenever JSON is written, and ignored when it is read."""
@@ -589,3 +638,8 @@ class Report(Record, frozen=True, kw_only=True):
     audit of a person, without a run store, and in the store itself."""
     imported: list[ImportedRun] = []
     """Findings of other tools (`--import`). Missing in the JSON if there are none."""
+
+    @property
+    def baseline_entries(self) -> list[KnownLine]:
+        """Return the existing findings that are entries of the baseline file."""
+        return [line for line in self.known if not line.inherited]

@@ -15,6 +15,7 @@ from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.library import Library
 from auditor.policy.overview import Overview
 from auditor.policy.run_controls import ControlRun
+from auditor.policy.same_defects import share_baseline
 
 
 def build_report(
@@ -53,7 +54,7 @@ def build_report(
         from auditor.policy.baseline import with_baseline, with_current_ids
 
         known = with_current_ids(evidence.known, evidence, library, run.former_marks)
-        report = with_baseline(report, known)
+        report = share_baseline(with_baseline(report, known), evidence)
     variants = assemble.list_variant_results(evidence, evaluation, report)
     # Without production, some passes are discarded.
     otherwise_passed = assemble.list_otherwise_passed(evaluation) if missing is None else set()

@@ -4,11 +4,12 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import msgspec
 
-from auditor.model.control import Aspect, Control, Status
+from auditor.model.control import STATUSES, Control, Key, Status
 from auditor.model.evidence import Evidence
 from auditor.model.facts.kubernetes import Applied
 from auditor.model.ids import prefixes
 from auditor.model.report import DRIFT_PREFIX, Finding, Result
+from auditor.policy.counterparts import find_counterparts
 
 _STATUS_TEXTS: dict[Status, str] = {
     "pass": "passed",
@@ -23,15 +24,11 @@ _STATUS_TEXTS: dict[Status, str] = {
 def with_drift(results: Sequence[Result], evidence: Evidence, controls: Mapping[str, Control]) -> list[Result]:
     """Return the results. If manifests and cluster differ, the result states both, and the object that is missing or
     different in the cluster."""
-    statuses: dict[tuple[str, str], dict[Aspect, Status]] = {}
-    for result in results:
-        if evidence.containers.get(result.container) == "cluster":
-            statuses.setdefault((result.control, result.subject), {})[result.aspect] = result.status
+    statuses = _compare_statuses(results, evidence)
     compared = []
     for result in results:
-        by_aspect = statuses.get((result.control, result.subject), {})
-        written, live = by_aspect.get("design"), by_aspect.get("implementation")
-        if not written or not live or written == live or result.about:
+        written, live = statuses.get(result.key, (result.status, result.status))
+        if written == live or result.about:
             compared.append(result)
             continue
         about, findings = f"{DRIFT_PREFIX}{_STATUS_TEXTS[written]}. Cluster: {_STATUS_TEXTS[live]}", result.findings
@@ -52,6 +49,19 @@ def with_drift(results: Sequence[Result], evidence: Evidence, controls: Mapping[
             ]
         compared.append(msgspec.structs.replace(result, about=f"{about}.", findings=findings))
     return compared
+
+
+def _compare_statuses(results: Sequence[Result], evidence: Evidence) -> dict[Key, tuple[Status, Status]]:
+    """Return the key of a result -> the status of its object in the files, and the worst one in the clusters."""
+    statuses: dict[Key, tuple[Status, Status]] = {}
+    for pair in find_counterparts(results, evidence):
+        written, running = pair.written.status, pair.running.status
+        if not pair.is_whole_chart:
+            _, earlier = statuses.get(pair.written.key, (written, running))
+            statuses[pair.written.key] = written, min(earlier, running, key=STATUSES.index)
+        if written == "pass" or not pair.is_whole_chart:  # a chart can fail because of another workload
+            statuses[pair.running.key] = written, running
+    return statuses
 
 
 def _cause(subject: str, evidence: Evidence, control: Control, findings: Sequence[Finding]) -> Applied | None:

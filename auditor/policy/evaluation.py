@@ -106,6 +106,7 @@ def evaluate(
     from auditor.policy.build_report import build_report
     from auditor.policy.discarded.other_namespaces import controls_of_production
     from auditor.policy.run_controls import ControlRun
+    from auditor.policy.same_defects import link_findings
 
     data = msgspec.json.encode({"parameters": parameters}, order="sorted")
     rego, policies = loaded.load(engine, library, data)
@@ -136,4 +137,4 @@ def evaluate(
         report, confirmations, _ = finish()
         report = join_questions(report, marks.questions)
     on_confirmations(confirmations)
-    return report
+    return link_findings(report, evidence)

@@ -171,8 +171,10 @@ def prerequisites(
 
 
 def counts(results: Iterable[Result]) -> dict[str, int]:
-    """Return the number of results by status, also for statuses without results."""
+    """Return the number of results by status, also for statuses without results. A defect in both the files and a
+    cluster counts once."""
     by_status = {str(status): 0 for status in STATUSES}
     for result in results:
-        by_status[result.status] += 1
+        if not result.repeats:
+            by_status[result.status] += 1
     return by_status

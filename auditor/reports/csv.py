@@ -158,7 +158,7 @@ def _row(report: Report, result: Result) -> Iterator[str]:
     yield describe_waiver(report, result)
     yield _frameworks(report, result.control)
     yield report.as_of
-    yield str(len(result.findings) or "")
+    yield str(1 + sum(not each.is_repeated for each in result.findings[1:])) if finding else ""
     yield "; ".join(
         f"{recorded_location(report, finding.at)} {one_line(finding.message).removesuffix('.')}"
         for finding in result.findings[1:]

@@ -17,6 +17,7 @@ from auditor.evidence.upgrade import upgrade_json
 from auditor.model.control import PREREQUISITE_FAMILIES
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report
+from auditor.reports.common.joined import hide_repetitions, restore_repetitions
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.problems import list_lines
 from auditor.reports.common.words import COMMAND
@@ -33,6 +34,7 @@ OPTIONAL = frozenset(
         "fail_for",
         "history",
         "imported",
+        "joined",
         "known",
         "no_production",
         "notices",
@@ -68,9 +70,10 @@ def sha256(report: Report) -> str:
 
 def pieces(report: Report) -> Iterator[str]:
     """Yield the report as JSON in pieces, because the text of a large report needs much more memory than the report."""
-    names = [name for name in sorted(Report.__struct_fields__) if name not in OPTIONAL or getattr(report, name)]
+    shown = hide_repetitions(report)
+    names = [name for name in sorted(Report.__struct_fields__) if name not in OPTIONAL or getattr(shown, name)]
     for number, name in enumerate(names):
-        value: Any = list_lines(report) if name == "problems" else getattr(report, name)
+        value: Any = list_lines(report) if name == "problems" else getattr(shown, name)
         yield f'{"," if number else "{"}\n  "{name}": '
         if not isinstance(value, list | dict) or len(value) <= BATCH:
             yield _encode(value)
@@ -126,6 +129,7 @@ def decode(data: bytes) -> Report:
             "Use the version that wrote the report, or run the audit again.",
         ) from None
     report = msgspec.structs.replace(report, problems=[])  # they are derived when it is written
+    report = restore_repetitions(report)
     for failure in _inconsistencies(report):
         raise EvidenceError(f"the report is inconsistent: {failure}", "It may have been edited. Run the audit again.")
     return report
@@ -165,9 +169,10 @@ def _inconsistencies(report: Report) -> list[str]:
         if result.waiver is not None and not 0 <= result.waiver < len(report.waivers):
             problems.append(f"{where}.waiver: there is no waiver {result.waiver}")
         problems += [
-            f"{where}.findings: there is no source {finding.at.source}"
+            f"{where}.findings: there is no source {place.at.source}"
             for finding in result.findings
-            if finding.at.source not in report.sources
+            for place in (finding, *(finding.same_as or ()))
+            if place.at.source not in report.sources
         ]
         problems += [
             f"{where}.reasons: there is no gap {reason.gap}"
@@ -207,8 +212,9 @@ def _inconsistencies(report: Report) -> list[str]:
         for entry in existing
         if entry.key not in failed
     ]
-    if report.summary.get("known", 0) != len(existing):
-        problems.append(f"summary.known is {report.summary.get('known', 0)}, but {len(existing)} results are known")
+    repeated = {result.key for result in report.results if result.repeats}
+    if report.summary.get("known", 0) != (count := sum(entry.key not in repeated for entry in existing)):
+        problems.append(f"summary.known is {report.summary.get('known', 0)}, but {count} results are known")
     return problems + _wrong_counts(report)
 
 
@@ -232,7 +238,7 @@ def _wrong_counts(report: Report) -> list[str]:
     """Return the counts of the summary that differ from the results."""
     problems = []
     for status in ("pass", "fail", "unknown", "not_applicable", "waived", "error"):
-        count = sum(result.status == status for result in report.results)
+        count = sum(result.status == status and not result.repeats for result in report.results)
         if report.summary.get(status, 0) != count:
             problems.append(f"summary.{status} is {report.summary.get(status, 0)}, but {count} results are {status}")
     return problems

@@ -23,6 +23,7 @@ from auditor.model.facts.services import Service
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import Finding, Report, Result
 from auditor.reports.common import assumptions, questions, services, view
+from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import (
     control_headline,
     coverage,
@@ -40,6 +41,7 @@ from auditor.reports.common.words import CONFIRMED, KNOWN, encode_text, one_line
 from auditor.words import plural
 
 suffix = ".oscal.json"
+presentation = Presentation("by_aspect")
 
 VERSION = "1.1.3"
 NAMESPACE = "urn:auditor:oscal"

@@ -11,7 +11,7 @@ from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.sarif_model import preflight, results, run, serialize, upload_check
 
 suffix = ".sarif"
-presentation = Presentation("original")  # code scanning would close the alerts of existing findings
+presentation = Presentation("joined")  # code scanning would close the alerts of existing findings
 
 
 def render(report: Report) -> str:

@@ -40,5 +40,7 @@ def divide_by_values(
 
 def _as_part_of(result: Result, combined: Result) -> Result:
     """Return the result of a variant with the ID, the assumptions and the confirmations of the combined result."""
+    if (result.status, combined.status) == ("fail", "waived"):  # by a waiver for the same defect in a cluster
+        result = replace(result, status="waived", waiver=combined.waiver)
     confirmed_by = combined.confirmed_by if result.status == combined.status else UNSET
     return replace(result, subject=combined.subject, assumed_jobs=combined.assumed_jobs, confirmed_by=confirmed_by)

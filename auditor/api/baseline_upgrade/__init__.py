@@ -45,7 +45,7 @@ def upgrade_baseline(folder: Path | None, runtime: Runtime, commits: Sequence[st
     if is_same_version(origin.version, full_version()) and not commits:
         evidence = collect_completely(project, runtime, probe=probe)
         report = accept_as_earlier(run_policies(evidence, project.library, runtime), project.library)
-        existing = {line.key: as_entry(line) for line in report.known}
+        existing = {line.key: as_entry(line) for line in report.baseline_entries}
         outcome = f"{file} is already from this version, and was not changed."
         if (bounded := with_bounds(existing, report)) != existing:
             edit_baseline(project, evidence, bounded, origin)
@@ -90,7 +90,7 @@ class CommitComparison:
         self._configuration, self._library, self._runtime = project.configuration, project.library, runtime
         self._history, self._commits = history, {top: start.commit for top, start in starts.items()}
         self._evidence, self._report = evidence, report
-        self.existing = {line.key: as_entry(line) for line in self._report.known}
+        self.existing = {line.key: as_entry(line) for line in self._report.baseline_entries}
         self._in_files: Entries = {}
         """The findings of today that follow from files alone, in the clones that have an earlier commit."""
 

@@ -15,6 +15,7 @@ from auditor.model.notification import EFFECTS, CauseLine, Effect, Notification
 from auditor.model.report import Report
 from auditor.readers import ci_environment
 from auditor.reports.common import assumptions, services, shared
+from auditor.reports.common.joined import join_sides
 from auditor.words import plural
 
 MAX_LINES = 10
@@ -36,7 +37,7 @@ def summarize(
     report: Report, events: Sequence[AuditEvent] = (), earlier: Earlier = _NOTHING_EARLIER
 ) -> Notification | None:
     """Return the notification for a run, or None if nothing needs attention."""
-    changes = Changes(report, earlier)
+    changes = Changes(join_sides(report), earlier)
     fewer = _find_fewer_people(report)
     rows = services.rows(report) if fewer else []
     lines = [*(_fewer_people_line(report, entry, rows) for entry in fewer), *changes.lines()]

@@ -175,7 +175,7 @@ class _Upgrade:
             if document is not None and "baseline" in document.keys:
                 self.outcome.open.append(f"The baseline {file} does not exist. Restore it, or run `auditor baseline`.")
             return
-        existing = {line.key: as_entry(line) for line in self._report.known}
+        existing = {line.key: as_entry(line) for line in self._report.baseline_entries}
         entries: Entries = existing
         if not is_same_version(origin.version, full_version()):
             try:
@@ -207,7 +207,7 @@ class _Upgrade:
         if not starts:
             self.outcome.open.append(" ".join(summary.describe_starts(configuration, history, starts, self._options)))
         # The commit can show that an entry accepts a regression. It stays, so that the exit code does not change.
-        kept = {line.key: as_entry(line) for line in report.known if line.state != "worse"}
+        kept = {line.key: as_entry(line) for line in report.baseline_entries if line.state != "worse"}
         current = record_findings(report)
         worse = [entry for key, entry in kept.items() if key in current and is_worse(current[key], found[key])]
         heading = "The baseline accepts these findings, but they became worse after its commit. Fix or review them:"

@@ -34,6 +34,7 @@ from auditor.readers.text.files import git_root
 from auditor.reports import text
 from auditor.reports.common import services, shared
 from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.joined import list_both_sides
 from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
 from auditor.reports.text.summary import command_for
 from auditor.words import more_lines, plural
@@ -249,7 +250,7 @@ def _explain_entry(audit: Audit, name: str, waiver: bool) -> int:
     """Print a problem, or the waivers for its findings. Raises UsageError if there is no such problem."""
     problem, report = find_problem(audit.report, name), mark_existing(audit.report)
     if waiver:
-        return _print_waivers(report, problem.own_results)
+        return _print_waivers(report, list_both_sides(report, problem.own_results))
     print_problem(report, problem, audit.production)
     return 0
 

@@ -12,12 +12,12 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.values import is_open
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.runner import EvidenceBuilder
-from auditor.collectors.kubernetes import OBSERVED, Config
+from auditor.collectors.kubernetes import OBSERVED
 from auditor.model.configuration import Scope
+from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
 from auditor.model.gap import Gap
 from auditor.model.ids import container_finder, prefixes, resource_id
 
-_UNNAMED = Config().cluster
 _ANSWERED = frozenset({*OBSERVED, "chart"}) - {"applied", "signer"}
 """Fact types whose objects a cluster has. Hooks are missing, because Helm and Argo CD delete them. Signers are declared."""
 
@@ -31,7 +31,7 @@ def settle_gaps(scope: Scope, gathered: EvidenceBuilder) -> list[Gap]:
     if not live:
         return gathered.gaps
     # A cluster without a name of its own in the files stands for those that have no files of their own.
-    running = {name: live - set(written) if name == _UNNAMED else set[str]() for name in written}
+    running = {name: live - set(written) if name == UNNAMED_CLUSTER else set[str]() for name in written}
     covered = {
         name
         for name, fact in written.items()
@@ -59,7 +59,7 @@ def settle_gaps(scope: Scope, gathered: EvidenceBuilder) -> list[Gap]:
         is_doubt = gap.origin == "file" and not (gap.unapplied or gap.transient or gap.cause)
         return is_read and is_doubt and gap.kind.partition(".")[0] in _ANSWERED
 
-    with_files = running[_UNNAMED] if _UNNAMED in covered else ()
+    with_files = running[UNNAMED_CLUSTER] if UNNAMED_CLUSTER in covered else ()
     # For these clusters, the gap states that there are no manifests.
     gaps = (gap for gap in gathered.gaps if not (gap.kind == "fetched" and gap.path in with_files))
     return [replace(gap, in_cluster="read") if is_answered(gap) else gap for gap in gaps]

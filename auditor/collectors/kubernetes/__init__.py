@@ -44,6 +44,7 @@ from auditor.installation import extra_hint, is_installed
 from auditor.model.configuration import RunningScope, Scope
 from auditor.model.control import Aspect
 from auditor.model.evidence import Assumed
+from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
 from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.text.decode import Mismatch
@@ -98,7 +99,7 @@ class Probe(Record, frozen=True, kw_only=True):
 class Config(Record, frozen=True, kw_only=True):
     """Manifests of a Kubernetes cluster. If you set `context` or `in_cluster`, the running cluster is read too."""
 
-    cluster: str = "default"
+    cluster: str = UNNAMED_CLUSTER
     """Name of the cluster. If manifests and a running cluster have the same name, `auditor` treats them as the same
     cluster."""
     manifests: list[str] = []

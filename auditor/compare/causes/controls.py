@@ -141,7 +141,7 @@ def _listed(report: Report, key: str) -> set[str]:
 def _known_messages(report: Report, renamed: Mapping[str, str]) -> dict[Key, set[str]]:
     """Return the messages in the baseline for each result, including those of all variants of its resource."""
     messages: dict[Key, set[str]] = {}
-    for known in report.known:
+    for known in report.baseline_entries:
         key = (known.control, known.aspect, resource_id(rename_id(known.subject, renamed)))
         messages.setdefault(key, set()).update(known.findings)
     return messages
@@ -151,10 +151,12 @@ def _baseline_changes(audits: Audits) -> Iterator[RuleChange]:
     before = _known_messages(audits.old, audits.renamed)
     after = _known_messages(audits.new, {})
     unrenamed = _known_messages(audits.old, {})
-    earlier = {(one.control, one.aspect, rename_id(one.subject, audits.renamed)): one for one in audits.old.known}
+    earlier = {
+        (one.control, one.aspect, rename_id(one.subject, audits.renamed)): one for one in audits.old.baseline_entries
+    }
     added = [
         known
-        for known in audits.new.known
+        for known in audits.new.baseline_entries
         for key in [(known.control, known.aspect, resource_id(known.subject))]
         if (
             exceeds(accepted_by(known), accepted_by(earlier[key]))

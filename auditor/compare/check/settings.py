@@ -223,13 +223,13 @@ def _disabled_controls(old_report: Report, new_report: Report, listed: Container
 
 def _list_added_to_baseline(old_report: Report, new_report: Report) -> Iterator[str]:
     baselines = [
-        {(finding.control, finding.subject) for finding in side.known if finding.state == "known"}
+        {(finding.control, finding.subject) for finding in side.baseline_entries if finding.state == "known"}
         for side in (old_report, new_report)
     ]
     added = baselines[1] - baselines[0]
     yield from (f"{control} {subject}: in the baseline" for control, subject in sorted(added))
-    bounds = {entry.key: accepted_by(entry) for entry in old_report.known}
-    for entry in new_report.known:
+    bounds = {entry.key: accepted_by(entry) for entry in old_report.baseline_entries}
+    for entry in new_report.baseline_entries:
         is_listed = (entry.control, entry.subject) in added
         if entry.key in bounds and not is_listed and exceeds(accepted_by(entry), bounds[entry.key]):
             yield f"{entry.control} {entry.subject}: the baseline accepts more"

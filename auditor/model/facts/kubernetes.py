@@ -8,6 +8,9 @@ from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
+UNNAMED_CLUSTER = "default"
+"""Name of the cluster of manifests that are configured without one."""
+
 
 class InstalledController(Record, frozen=True, kw_only=True):
     """The installation of a controller."""

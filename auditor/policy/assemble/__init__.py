@@ -40,6 +40,7 @@ from auditor.policy.assemble.results import build_results
 from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
+from auditor.policy.same_defects import share_waivers
 from auditor.policy.texts import ci_examples, generated_files, plan_text
 from auditor.policy.texts.retiring_policies import announce_retirement
 from auditor.version import full_version
@@ -73,7 +74,7 @@ def report(
     results = build_results(evidence, evaluation, reported_controls, gaps)
     results = generated_files.with_original_files(results, evidence, reported_controls)
     if evidence.observed:  # a running cluster was read, which can differ from its manifests
-        results = drift.with_drift(results, evidence, controls)
+        results = drift.with_drift(share_waivers(results, evidence), evidence, controls)
     services = _select_evaluated_services(evidence, results)
     results = add_details(results, evidence, reported_controls, services)
     results = sort_results(results, reported_controls)

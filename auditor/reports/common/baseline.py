@@ -34,7 +34,8 @@ def mark_existing(report: Report) -> Report:
         name: _recount(prerequisite, [r for r in results if str(report.controls[r.control].prerequisite) == name])
         for name, prerequisite in report.prerequisites.items()
     }
-    return replace(report, results=results, summary=summary, prerequisites=prerequisites)
+    joined = [_mark(result, entries.get(result.key)) for result in report.joined]
+    return replace(report, results=results, joined=joined, summary=summary, prerequisites=prerequisites)
 
 
 def _with_excess_in_messages(report: Report) -> Report:
@@ -106,7 +107,7 @@ def _recount(prerequisite: Prerequisite, results: list[Result]) -> Prerequisite:
 
 
 def _count(results: list[Result], status: Status) -> int:
-    return sum(result.status == status for result in results)
+    return sum(result.status == status and not result.repeats for result in results)
 
 
 def _move_counts(counts: dict[str, int], results: list[Result]) -> dict[str, int]:

@@ -292,7 +292,8 @@ def results_by_key(report: Report, differences: Iterable[Difference] | None = No
     """Return the results of the report by control, aspect and subject. With `differences`, only those of their
     resources."""
     subjects = None if differences is None else {difference.subject for difference in differences}
-    return {result.key: result for result in report.results if subjects is None or result.subject in subjects}
+    results = (*report.joined, *report.results)  # the two sides of a defect can change in different ways
+    return {result.key: result for result in results if subjects is None or result.subject in subjects}
 
 
 def group_alike(

@@ -27,6 +27,7 @@ from auditor.model.control import SEVERITIES, Key
 from auditor.model.report import ProblemEdit, ProblemLine, Report, Result
 from auditor.reports.common import same_fix, shared
 from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.joined import join_sides
 from auditor.reports.common.problem_parts import Names, Problem, join_parts, list_parts
 from auditor.reports.common.problem_plans import MatchedPlan, match_plans
 from auditor.reports.common.tiers import Tiers
@@ -42,7 +43,12 @@ def list_problems(report: Report, results: Iterable[Result] | None = None) -> li
 
     Without `results`, the problems that the baseline (the file of existing findings) contains follow all others.
     """
-    candidates = report.results if results is None else results
+    shown = join_sides(report)
+    candidates = shown.results if results is None else results
+    if results is not None and shown is not report:
+        selected = {result.key for result in results}
+        candidates = [result for result in shown.results if result.key in selected]
+    report = shown
     failed = [result for result in candidates if result.status == "fail"]
     if not failed:
         return []
@@ -72,10 +78,10 @@ def count_problems(problems: Iterable[Problem]) -> int:
 
 def list_lines(report: Report) -> list[ProblemLine]:
     """Return the problems as records of the JSON report, which refer to results by their indexes."""
-    index_by_identity = {id(result): index for index, result in enumerate(report.results) if result.status == "fail"}
+    indexes = {result.key: index for index, result in enumerate(report.results) if result.status == "fail"}
 
     def list_indexes(problem: Problem) -> list[int]:
-        return [index_by_identity[id(result)] for result in problem.results]
+        return [indexes[result.key] for result in problem.results]
 
     return [
         ProblemLine(

@@ -23,6 +23,7 @@ from auditor.model.control import FAMILIES, SEVERITIES, SHARED_FAMILY, Aspect, S
 from auditor.model.record import ORGANIZATION, Record, group_by
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
 from auditor.reports.common import regressions, shared
+from auditor.reports.common.joined import list_under_other_controls
 from auditor.reports.common.readiness.left_out import describe_left_out
 from auditor.reports.common.words import ALL_STATUSES, CONFIRMED, KNOWN, one_line, sentences, worst_status
 from auditor.words import capitalize, inflect, plural, shorten_list
@@ -79,6 +80,8 @@ class EvaluatedControl(Record, frozen=True, kw_only=True):
     """Status -> number of results."""
     results: list[Result]
     """Results, worst first."""
+    shown_elsewhere: list[Result] = []
+    """Further results, whose findings another control shows. `status` and `counts` include them."""
 
 
 class UnevaluatedControls(Record, frozen=True, kw_only=True):
@@ -132,7 +135,11 @@ def evaluated_controls(report: Report) -> list[EvaluatedControl]:
         return is_advice, worst_status_first, highest_severity_first, section_position, control.id
 
     results_by_control = group_by(report.results, attrgetter("control"))
-    controls = [_build_control(report, name, results, outcomes[name]) for name, results in results_by_control.items()]
+    elsewhere = group_by(list_under_other_controls(report), attrgetter("control"))
+    controls = [
+        _build_control(report, name, results_by_control.get(name, []), elsewhere.get(name, []), own)
+        for name, own in outcomes.items()
+    ]
     return sorted(controls, key=rank)
 
 
@@ -168,7 +175,8 @@ def count_statuses(results: Iterable[Result]) -> dict[Status, int]:
 def _count_outcomes(report: Report) -> dict[str, list[_Outcome]]:
     """Return the numbers of results for each control that has any."""
     outcomes: dict[str, list[_Outcome]] = {}
-    counts = Counter(map(attrgetter("control", "status", "enforced"), report.results))
+    results = (*report.results, *list_under_other_controls(report))
+    counts = Counter(map(attrgetter("control", "status", "enforced"), results))
     for (name, status, is_enforced), number in counts.items():
         outcomes.setdefault(name, []).append(_Outcome(status, is_enforced, number))
     return outcomes
@@ -214,7 +222,9 @@ def _build_sections(report: Report, outcomes: dict[str, list[_Outcome]]) -> list
     return all_sections
 
 
-def _build_control(report: Report, name: str, results: list[Result], outcomes: list[_Outcome]) -> EvaluatedControl:
+def _build_control(
+    report: Report, name: str, results: list[Result], shown_elsewhere: list[Result], outcomes: list[_Outcome]
+) -> EvaluatedControl:
     """Return a control with its results, of which there is at least one."""
     definition = report.controls[name]
     is_enforced = any(outcome.is_enforced for outcome in outcomes)
@@ -228,6 +238,7 @@ def _build_control(report: Report, name: str, results: list[Result], outcomes: l
         enforced=is_enforced,
         counts=_sum_by_status(outcomes),
         results=sorted(results, key=shared.rank_in_control),
+        shown_elsewhere=shown_elsewhere,
     )
 
 

@@ -121,7 +121,8 @@ def control_sections(report: Report) -> list[ControlSection]:
     sections = []
     for control in view.evaluated_controls(report):
         detailed = [result for result in control.results if result.status not in LISTED_BY_NAME]
-        title = view.headline(report, [result for result in control.results if result.status == control.status])
+        worst = [each for each in (*control.results, *control.shown_elsewhere) if each.status == control.status]
+        title = view.headline(report, worst)
         groups = repeated.group(report, detailed)
         items = _result_rows(report, groups, index, title)
         show_fix = any(
@@ -192,7 +193,7 @@ def _result_row(report: Report, result: Result, index: dict[str, int], title: st
         risk="" if risk == title else risk,
         message=message,
         place=location,
-        more=max(len(result.findings) - 1, 0),
+        more=sum(not each.is_repeated for each in result.findings[1:]),
         parts=_finding_groups(report, result, fixes),
         causes=causes,
         waiver=shared.waiver_of(report, result),

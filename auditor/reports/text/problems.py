@@ -72,7 +72,10 @@ def _identify(same: list[Result]) -> object:
 def heading(report: Report, results: list[Result], indent: int = 0) -> Line:
     """Return the severity, ID, type of evidence and family of the control of some results."""
     first = results[0]
-    notes = [*dict.fromkeys(ASPECT_NAMES[each.aspect] for each in results), finding.section(report, first.control)]
+    notes = [
+        *dict.fromkeys(ASPECT_NAMES[aspect] for each in results for aspect in each.aspects),
+        finding.section(report, first.control),
+    ]
     label = (f"{finding.label(report, first):<11} ", f"bold {COLORS[first.status]}")
     return Line(Text.assemble(label, (first.control, "bold"), (f"   {' · '.join(notes)}", "dim")), indent, 2)
 

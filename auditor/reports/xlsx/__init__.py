@@ -15,9 +15,10 @@ from typing import IO, Any, NamedTuple
 from unicodedata import east_asian_width
 
 from auditor.model.record import Record
-from auditor.model.report import Report, Result
+from auditor.model.report import Report
 from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.common import assumptions, no_production, question_list, questions, unapplied, view
+from auditor.reports.common.joined import list_under_other_controls
 from auditor.reports.common.readiness import describe_custom_controls
 from auditor.reports.common.shared import (
     FAILED,
@@ -296,7 +297,12 @@ def _findings(report: Report) -> Iterator[Sequence[str | int]]:
     ids = questions.list_ids(report)
     for result in worst_first(report):
         fix = "\n\n".join(fixes(report, result)) if result.status in {"fail", KNOWN} else ""
-        findings = [(finding.message, location(report, finding)) for finding in result.findings]
+        findings: list[tuple[str, str]] = []
+        for finding in result.findings:
+            if finding.is_repeated and findings:  # the previous finding has a second location
+                findings[-1] = finding.message, f"{findings[-1][1]}\n{location(report, finding)}"
+            else:
+                findings.append((finding.message, location(report, finding)))
         for message, where in findings or [(" ".join(reasons(report, result)), "")]:
             yield (
                 STATUS_NAMES[result.status],
@@ -319,7 +325,7 @@ def _findings(report: Report) -> Iterator[Sequence[str | int]]:
 
 def _controls(report: Report) -> Iterator[Sequence[str | int]]:
     """Yield a row for each control."""
-    counts = _count_by_control(report.results)
+    counts = _count_by_control(report)
     reasons_: dict[str, list[str]] = {}
     for name, aspect, reason in unevaluated_aspects(report):
         reasons_.setdefault(name, []).append(f"{ASPECT_NAMES[aspect]}: {reason}")
@@ -341,7 +347,7 @@ def _controls(report: Report) -> Iterator[Sequence[str | int]]:
 
 def _criteria(report: Report) -> Iterator[Sequence[str | int]]:
     """Yield a row for each clause of a framework."""
-    counts = _count_by_control(report.results)
+    counts = _count_by_control(report)
     for key, framework in sorted(report.frameworks.items()):
         for clause, description in framework.clauses.items():
             related = [
@@ -358,9 +364,9 @@ def _criteria(report: Report) -> Iterator[Sequence[str | int]]:
             )
 
 
-def _count_by_control(results: Iterable[Result]) -> dict[str, Counter[str]]:
+def _count_by_control(report: Report) -> dict[str, Counter[str]]:
     counts: dict[str, Counter[str]] = {}
-    for result in results:
+    for result in (*report.results, *list_under_other_controls(report)):
         counts.setdefault(result.control, Counter())[result.status] += 1
     return counts
 

@@ -74,6 +74,8 @@ class LoadedReport(Struct, dict=True):
         for group in same_fix.group(self.report, failed):
             for result in chain(group.results, *group.resolved.values()):
                 problems[result.key] = group.id
+        # A defect in both the files and a cluster has the problem of the files, as in the report.
+        problems |= {each.key: problems[each.repeats] for each in self.report.results if each.repeats in problems}
         return problems
 
     def find_location(self, kinds: Iterable[str], subject: str) -> At | None:

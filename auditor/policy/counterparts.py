@@ -1,0 +1,147 @@
+"""Match what the files and a running cluster report about the same object.
+
+An object is the same if its cluster, namespace, kind and name are equal. Its results can still have different keys:
+
+- A chart names its objects `CHART#KIND/NAME`, and a cluster names them `CLUSTER/NAMESPACE/KIND/NAME`.
+- Manifests without the name of a cluster describe each running cluster that has no manifests of its own.
+- Three controls require digests: one for manifests, one for charts and one for clusters.
+"""
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from msgspec import UNSET
+
+from auditor.analysis.extents import Extent, exceeds, measure
+from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.model.evidence import Evidence
+from auditor.model.facts.charts import Chart
+from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
+from auditor.model.ids import join_id, resource_id, split_id
+from auditor.model.report import Finding, Result
+from auditor.readers.text.images import split
+
+_RUNNING_BY_DIGEST = "digests.running_by_digest"
+_MANIFEST_BY_DIGEST = "digests.workloads_by_digest"
+_CHART_BY_DIGEST = "digests.chart_renders_digest"
+_RELATED_LOCATION = re.compile(r" See `[^`]*`\.$")
+"""The end of a message with a second location, which is a file on one side and a response on the other."""
+
+
+class Counterparts(NamedTuple):
+    """The results of the files and of a running cluster for the same object and requirement."""
+
+    written: Result
+    running: Result
+
+    @property
+    def is_whole_chart(self) -> bool:
+        """Return whether the result of the files also covers the other workloads of a chart."""
+        return self.written.control == _CHART_BY_DIGEST
+
+    def match_findings(self) -> Iterator[tuple[int, int]]:
+        """Yield the index in `written` and the index in `running` of each defect that both have."""
+        for index, written in enumerate(self.written.findings):
+            for other, running in enumerate(self.running.findings):
+                if self._is_same_defect(written, running):
+                    yield index, other
+
+    def includes(self, accepted: Finding, other: Finding) -> bool:
+        """Return whether an exception for a finding also accepts the same defect on the other side. It does not if this
+        side has further items, such as images that only the cluster shows."""
+        if self.written.control != self.running.control:
+            return True  # both name one container
+        found = measure([other])
+        return not exceeds(found, Extent(frozenset(accepted.items or ()), 1, measure([accepted]).amount))
+
+    def _is_same_defect(self, written: Finding, running: Finding) -> bool:
+        if self.written.control == self.running.control:
+            # One policy has written both messages. Equal items are not enough, because they omit the cause.
+            return _RELATED_LOCATION.sub("", written.message) == _RELATED_LOCATION.sub("", running.message)
+        if written.items is UNSET or not running.items:
+            return False
+        if not self.is_whole_chart:
+            return written.items == running.items
+        # The items are `container: KIND/NAME CONTAINER` for a chart, and `container: CONTAINER IMAGE` for a cluster.
+        kind, name = self.running.subject.split("/")[-2:]
+        container = running.items[0].split(" ")[1]
+        return written.items == [f"container: {kind}/{name} {container}"]
+
+
+def find_counterparts(results: Sequence[Result], evidence: Evidence) -> list[Counterparts]:
+    """Return each result of a running cluster with the result that the files have for its object."""
+    if not evidence.observed:
+        return []
+    written = {(result.control, result.subject): result for result in results if result.aspect == "design"}
+    names, found = _WrittenNames(evidence), []
+    for running in results:
+        if running.aspect == "implementation" and evidence.containers.get(running.container) == "cluster":
+            key = next((each for each in names.list_keys(running) if each in written), None)
+            if key is not None:
+                found.append(Counterparts(written[key], running))
+    return found
+
+
+class _Rendered(NamedTuple):
+    """An object of a production chart."""
+
+    chart: str
+    namespace: str
+    """Empty if the files do not contain it."""
+    images: frozenset[str]
+    """The images of its Pods, without versions."""
+
+
+class _WrittenNames:
+    """Translates the IDs of a running cluster to those of the files."""
+
+    def __init__(self, evidence: Evidence) -> None:
+        self._evidence = evidence
+        self._rendered: dict[str, list[_Rendered]] = defaultdict(list)
+        """`KIND/NAME` -> the objects with this name."""
+        for variant, chart in evidence.chart.items():
+            for each in (chart.objects or ()) if chart.production else ():
+                name = f"{each.kind}/{each.name}"
+                self._rendered[name].append(self._describe(variant, chart, name))
+
+    def _describe(self, variant: str, chart: Chart, name: str) -> _Rendered:
+        rollout = self._evidence.rollout.get(join_id(variant, name))
+        with_pods = (rollout.target if rollout else "") or name
+        containers = [each for each in chart.containers or () if each.object == with_pods]
+        namespace = next((each.namespace for each in containers if each.namespace), chart.namespace)
+        return _Rendered(resource_id(variant), namespace, frozenset(split(each.image)[0] for each in containers))
+
+    def list_keys(self, running: Result) -> Iterator[tuple[str, str]]:
+        """Yield each control and resource under which the files can have a result, the most specific first."""
+        is_digest = running.control == _RUNNING_BY_DIGEST
+        control, cluster = _MANIFEST_BY_DIGEST if is_digest else running.control, running.container
+        yield control, running.subject
+        if cluster not in self._evidence.cluster:
+            if names_other_environment(cluster):
+                return
+            yield control, UNNAMED_CLUSTER + running.subject.removeprefix(cluster)
+        identity, part = split_id(running.subject)
+        name = "/".join(identity.split("/")[-2:])
+        if chart := self._find_chart(identity, name):
+            subject = join_id(chart, f"{name}/{part}" if part else name)
+            yield (_CHART_BY_DIGEST, chart) if is_digest else (control, subject)
+
+    def _find_chart(self, identity: str, name: str) -> str:
+        """Return the only chart that renders a running object, "" if there is none or there are several. If the
+        namespace of a chart is unknown, an image of the object must be the same."""
+        if name not in self._rendered:
+            return ""
+        live, scope = self._evidence.live, identity.removesuffix(name)
+        rollout = live.rollout.get(identity)
+        workload = live.workload.get(scope + ((rollout.target if rollout else "") or name))
+        if workload is None:
+            return ""
+        images = {split(each.image)[0] for each in workload.containers or ()}
+        charts = {
+            each.chart
+            for each in self._rendered[name]
+            if each.namespace == workload.namespace or (not each.namespace and images & each.images)
+        }
+        return charts.pop() if len(charts) == 1 else ""
