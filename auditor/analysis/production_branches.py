@@ -11,9 +11,7 @@ from auditor.analysis.scope.services import get_entry
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.facts.hosting import Change
 from auditor.model.ids import repository_of_branch, split_branch_id
-from auditor.readers.git.checkout import find_branch
 from auditor.readers.git.commits import Commits, Parents, to_object_id
-from auditor.readers.git.release_commits import find_release_base
 from auditor.readers.git.repository import open_references
 from auditor.readers.text.files import Unreadable
 
@@ -35,8 +33,6 @@ class CommitLocation(NamedTuple):
     hint: str = ""
     is_read: bool = True
     """Whether the audit has the history of the repository."""
-    release_of: str = ""
-    """The parent of a release commit, if `branch` contains only this parent."""
 
 
 class _Clone(NamedTuple):
@@ -80,26 +76,13 @@ class ProductionBranches:
         except Unreadable as error:
             return _place_unknown(place, error)
 
-    def locate_release(self, remote: str, commit: str) -> CommitLocation:
-        """Like `locate`, but a release commit that only sets a version is where its parent is."""
-        found, place = self.locate(remote, commit), self.find_checkout(remote)
-        if found.branch != "" or place is None:
-            return found
-        try:
-            with closing(Commits(place.codeowners_root)) as commits:
-                parent = find_release_base(commits, commit)
-        except Unreadable as error:
-            return _place_unknown(place, error)
-        base = self.locate(remote, parent) if parent else found
-        return base._replace(release_of=parent) if base.branch else found
-
     def list_unmerged_checkouts(self) -> Iterator[tuple[Path, str]]:
         """Yield each checkout whose `HEAD` is on no production branch, with the last commit of its default branch."""
         for remote, place in self._places.items():
             root = place.codeowners_root
             with suppress(Unreadable), closing(Commits(root)) as commits:
                 if (head := self.locate(remote, commits.resolve("HEAD"))).branch == "":
-                    yield root, find_branch(root, head.default_branch)
+                    yield root, open_references(root).read_pushed_branches()[head.default_branch]
 
     def _locate_in_clone(self, place: RepositoryRoot, commit: str) -> CommitLocation:
         root = place.codeowners_root
@@ -123,12 +106,12 @@ class ProductionBranches:
 
     def _read_clone(self, place: RepositoryRoot) -> _Clone:
         root, scope = place.codeowners_root, self._context.scope
-        existing = open_references(root).list_branches()
+        existing = open_references(root).read_pushed_branches()
         default = place.default_branch or next((name for name in _USUAL_DEFAULTS if name in existing), "")
         further = [*scope.production.branches, get_entry(scope, place.name).branch, *self._deployed.get(place.name, ())]
-        names = [default, *sorted(name for name in existing - {default} if matches_any(further, name))]
+        names = [default, *sorted(name for name in existing.keys() - {default} if matches_any(further, name))]
         with closing(Commits(root)) as commits:
-            found = {name: _list_ancestors(commits, find_branch(root, name)) for name in names if name in existing}
+            found = {name: _list_ancestors(commits, existing[name]) for name in names if name in existing}
             return _Clone(default, found, default in existing and not (commits.single_branch and any(further)))
 
 

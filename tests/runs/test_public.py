@@ -52,7 +52,7 @@ PUBLIC_FIELDS = {
     *("image_attestation.invocation", "image_attestation.predicate", "image_attestation.predicate_type"),
     *("image_attestation.other_commits", "image_attestation.problems", "image_attestation.source"),
     *("running_commit.branch", "running_commit.commit", "running_commit.default_branch"),
-    *("running_commit.reference", "running_commit.release_of", "running_commit.repository"),
+    *("running_commit.reference", "running_commit.repository"),
     *("ci_server.url", "deployment.approvals.commit", "deployment.approvals.gate", "deployment.approvals.when"),
     *("deployment.gates.label", "deployment.gates.name", "deployment.product"),
     *("deployment.release_commit", "deployment.release_run"),

@@ -83,10 +83,7 @@ class Running:
             return f"Runs an image whose commit is unknown: {cause}."
         if not built.branch:
             return f"Runs {_name_commit(built)}."
-        change = self._changes.get((branch_id(built.repository, built.branch), built.release_of or built.commit))
-        if built.release_of:
-            name = f"release commit {built.commit[:7]}, based on commit {built.release_of[:7]} of `{built.branch}`"
-            return f"Runs {name}, {_describe_approval(change)}."
+        change = self._changes.get((branch_id(built.repository, built.branch), built.commit))
         return f"Runs {_name_commit(built)}, {_describe_approval(change)}."
 
 

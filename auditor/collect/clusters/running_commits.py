@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from typing import Any
 
-from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.production_branches import CommitLocation, ProductionBranches
@@ -63,12 +62,8 @@ def _select_build(image: Image, provenance: list[ImageAttestation], histories: P
 
 def _locate(provenance: ImageAttestation, histories: ProductionBranches) -> _Build:
     """Return the worst commit of the source repository, because all of them were inputs of the build."""
-    builds = []
-    for commit in sorted(set(provenance.commits).difference(provenance.other_commits or ())):
-        is_other_release = bool(provenance.released) and provenance.released != commit
-        locate = histories.locate if is_other_release else histories.locate_release
-        builds.append((provenance, commit, locate(provenance.source, commit)))
-    return min(builds, key=_rank)
+    commits = sorted(set(provenance.commits).difference(provenance.other_commits or ()))
+    return min(((provenance, commit, histories.locate(provenance.source, commit)) for commit in commits), key=_rank)
 
 
 def _rank(build: _Build) -> int:
@@ -87,7 +82,6 @@ def _describe(identity: str, image: Image, build: _Build) -> Iterator[tuple[str,
         commit=commit,
         branch=place.branch,
         default_branch=place.default_branch,
-        release_of=place.release_of or UNSET,
     )
     yield identity, fact
     if place.branch is None:

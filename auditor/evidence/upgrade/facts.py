@@ -88,4 +88,17 @@ def _replace_chart_migrations(evidence: Json) -> None:
                 evidence["readable"] = sorted({*evidence["readable"], "workload_migration"})
 
 
-STEPS = (_upgrade_pipelines, _upgrade_code_owners, _upgrade_admission, _replace_chart_migrations)
+def _upgrade_release_commits(evidence: Json) -> None:
+    """Remove `release_of`. With this field, `branch` contained only the parent of the commit."""
+    for built in _list_facts(evidence, "running_commit"):
+        if built.pop("release_of", ""):
+            built["branch"] = ""
+
+
+STEPS = (
+    _upgrade_pipelines,
+    _upgrade_code_owners,
+    _upgrade_admission,
+    _replace_chart_migrations,
+    _upgrade_release_commits,
+)

@@ -133,8 +133,6 @@ class RunningCommit(Fact, frozen=True, kw_only=True):
     commit: str
     """Commit hash."""
     branch: str | None
-    """A production branch that contains the commit, or `release_of`. Empty if none does."""
+    """A production branch that contains the commit. Empty if none does."""
     default_branch: str = ""
     """Default branch of the repository. Empty if it is unknown."""
-    release_of: str | UnsetType = UNSET
-    """For a release commit that is on no production branch and only sets a version: its parent. Missing otherwise."""

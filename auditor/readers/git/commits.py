@@ -40,16 +40,6 @@ class Entry(Struct, frozen=True):
     id: str
 
 
-class ChangedFile(Struct, frozen=True):
-    """A path that differs between two commits, with the hash of its content in each. A missing one is empty."""
-
-    path: str
-    before: str
-    after: str
-    is_edited: bool
-    """Whether it is a regular file with the same mode in both."""
-
-
 Files = dict[str, Entry]
 """Path -> entry."""
 type TreeItem = tuple[bytes, int, bytes]
@@ -174,27 +164,6 @@ class Commits:
                 raise Unreadable(f"the commit has more than {MAX_ENTRIES} files")
             files[path] = entry
         return files
-
-    def list_parents(self, commit: str) -> list[str]:
-        """Return the parents of a commit. Raises Unreadable."""
-        return [parent.decode() for parent in self._read_commit(commit).parents]
-
-    def list_changed_files(self, first: str, second: str) -> list[ChangedFile]:
-        """Return what differs between two commits, also in folders that are never audited. Raises Unreadable."""
-        changed: list[ChangedFile] = []
-        pending = [("", self._read_commit(first).tree.decode(), self._read_commit(second).tree.decode())]
-        while pending:
-            prefix, *trees = pending.pop()
-            old, new = ({name: rest for name, *rest in self._read_object(tree).items()} for tree in trees)
-            for name in sorted(name for name in old.keys() | new.keys() if old.get(name) != new.get(name)):
-                (old_mode, before), (mode, after) = old.get(name, (0, b"")), new.get(name, (0, b""))
-                path = prefix + os.fsdecode(name)
-                if old_mode == mode == FOLDER:
-                    pending.append((f"{path}/", before.decode(), after.decode()))
-                else:
-                    is_edited = old_mode == mode and mode & 0o170000 == FILE
-                    changed.append(ChangedFile(path, before.decode(), after.decode(), is_edited))
-        return changed
 
     def content(self, identity: str) -> bytes:
         """Return the content of a file. Raises Unreadable."""

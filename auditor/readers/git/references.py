@@ -42,6 +42,15 @@ class References(DiskRefsContainer):
         names = self.subkeys(Ref(b"refs/heads/")) | self.subkeys(Ref(b"refs/remotes/origin/"))
         return {name.decode(errors="replace") for name in names} - {"HEAD"}
 
+    def read_pushed_branches(self) -> dict[str, str]:
+        """Return name -> commit for the branches of `origin`, or of the only remote, as of the last fetch. Local branches
+        count only in a repository that has never fetched or pushed, because it has no others."""
+        remotes = {os.fsdecode(name).partition("/")[0] for name in self.subkeys(Ref(b"refs/remotes/"))}
+        remote = min(remotes) if len(remotes) == 1 else "origin"
+        prefix = f"refs/remotes/{remote}/" if remotes else "refs/heads/"
+        names = set(map(os.fsdecode, self.subkeys(Ref(os.fsencode(prefix))))) - {"HEAD"}
+        return {name: commit for name in sorted(names) if (commit := self.resolve(prefix + name))}
+
     @override
     def read_loose_ref(self, name: Ref) -> bytes | None:
         path = os.fsdecode(self.refpath(name))

@@ -8,8 +8,8 @@
 #   - Each digest that a Pod runs has its own result, such as both versions of a canary.
 #   - The commit must be on a production branch, as of the last `git fetch`. A commit that a squash merge
 #     replaced is not. `duties.changes_reviewed` evaluates how a commit reached the branch.
-#   - A release commit passes too. It has a version tag, and its only parent is on a production branch. It
-#     changes nothing except this version and the changelog.
+#   - A tag proves nothing, because everyone who can push can tag any commit. A branch that exists only in
+#     your clone does not count either.
 #   - If several builds gave the same digest, one merged commit is enough.
 #   - The result is unknown if the clone lacks the commit, or if it is shallow. Without a clone, it is
 #     unknown too, but does not affect the exit code.
@@ -37,7 +37,9 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Merge the commit with a pull request, and release it again. If it is already merged, run
-#     `git fetch origin` before the audit. After a squash merge, release the squashed commit.
+#     `git fetch origin` before the audit. After a squash merge, release the squashed commit. If your release tool
+#     commits the version, let it push this commit to the branch, or merge the tag with a merge commit. If you
+#     release from another protected branch, add it to `scope.production.branches` in auditor.yaml.
 #   examples:
 #     passes: |
 #       $ git branch --remotes --contains 9c1e2f4

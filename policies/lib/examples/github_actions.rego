@@ -50,7 +50,7 @@ _sbom := concat("\n", [
 _provenance := concat("\n", [
 	_cosign,
 	`      - run: |
-          jq -n --arg source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --arg commit "$GITHUB_SHA" '{
+          jq -n --arg source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" --arg commit "$(git rev-parse HEAD)" '{
             "buildDefinition": {
               "buildType": $source,
               "externalParameters": {"source": $source},

@@ -1,8 +1,12 @@
 """A running image is followed to its commit, with real Git, cosign and a real registry."""
 
 import json
+import os
+import re
 import shutil
+import subprocess
 import zipfile
+from importlib import resources
 
 import pytest
 
@@ -52,6 +56,11 @@ class Company:
             "builders": [BUILDER],
         }
         content = {"organization": "my-org", "scope": scope, "sources": sources, **settings}
+        (self.folder / "auditor.yaml").write_text(json.dumps(content))
+
+    def change_scope(self, change):
+        content = json.loads((self.folder / "auditor.yaml").read_text())
+        change(content["scope"])
         (self.folder / "auditor.yaml").write_text(json.dumps(content))
 
     def commit(self, files, *, branch="main", tag=""):
@@ -157,29 +166,45 @@ def test_a_commit_that_a_squash_merge_replaced_fails(auditor, company):
     assert audit_commit(auditor, company, commit)[0] == "fail"
 
 
-RELEASE = {"package.json": '{\n"version": "1.1.0"\n}\n', "CHANGELOG.md": "## 1.1.0\n"}
+@pytest.mark.parametrize(("is_merged", "status"), [(False, "fail"), (True, "pass")])
+def test_a_version_tag_passes_only_after_its_commit_is_merged(auditor, company, is_merged, status):
+    company.commit({"requirements.txt": "billing-client==2.31.0\n"})
+    commit = company.commit({"requirements.txt": "billing-client==3.0.0\n"}, branch="release", tag="v3.0.0")
+    if is_merged:
+        git(company.origin, "merge", "-q", "--no-ff", "-m", "Merge", "v3.0.0")
+    assert audit_commit(auditor, company, commit)[0] == status
 
 
-@pytest.mark.parametrize(
-    ("files", "tag", "status"),
-    [
-        (RELEASE, "v1.1.0", "pass"),
-        (RELEASE, "", "fail"),
-        (RELEASE, "v1.2.0", "fail"),
-        (RELEASE | {"app.py": "print(2)\n"}, "v1.1.0", "fail"),
-        (RELEASE | {"app.py": "run('1.1.0')\n"}, "v1.1.0", "fail"),
-        (RELEASE | {"new.py": "1.1.0\n"}, "v1.1.0", "fail"),
-    ],
-    ids=["version", "no tag", "other version", "code", "code with the version", "new file"],
-)
-def test_a_release_commit_passes_if_it_only_sets_its_version(auditor, company, files, tag, status):
-    assert audit_commit(auditor, company, company.commit(files, branch="release", tag=tag))[0] == status
+@pytest.mark.parametrize(("remote", "is_pushed"), [("origin", False), ("upstream", False), ("upstream", True)])
+def test_only_a_pushed_branch_is_a_production_branch(auditor, company, remote, is_pushed):
+    commit = company.commit({"app.py": "print(2)\n"}, branch="release/1" if is_pushed else "feature")
+    company.change_scope(lambda scope: scope["production"].update(branches=["release/*"]))
+    company.fetch()
+    git(company.clone, "branch", "release/2", commit)
+    if remote != "origin":
+        git(company.clone, "remote", "rename", "origin", remote)
+    company.run(image := company.build(commit))
+    assert statuses(report_of(auditor)) == {image: "pass" if is_pushed else "fail"}
 
 
-def test_a_release_commit_of_unmerged_code_fails(auditor, company):
-    company.commit({"app.py": "print(2)\n"}, branch="feature")
-    git(company.origin, "checkout", "-q", "feature")
-    assert audit_commit(auditor, company, company.commit(RELEASE, branch="release", tag="v1.1.0"))[0] == "fail"
+def test_the_provenance_of_the_starter_names_the_commit_that_was_checked_out(auditor, company):
+    """If a manual run on `main` checks out another commit, GITHUB_SHA is still the commit of `main`."""
+    git(company.origin, "checkout", "-q", company.commit({"app.py": "print(2)\n"}, branch="feature"))
+    workflow = "my-org/orders/.github/workflows/release.yml@refs/heads/main"
+    variables = {
+        "PATH": os.environ["PATH"],
+        "GITHUB_SERVER_URL": "https://github.com",
+        "GITHUB_REPOSITORY": "my-org/orders",
+        "GITHUB_SHA": company.first,
+        "GITHUB_WORKFLOW_REF": workflow,
+    }
+    template = resources.files("auditor.collect.starter").joinpath("templates/sign-and-attest.yml.in").read_text()
+    command = re.search(r"jq -n .*?> provenance\.json", template, re.DOTALL)[0]
+    subprocess.run(["bash", "-ec", command], cwd=company.origin, env=variables, check=True)
+    git(company.origin, "checkout", "-q", "main")
+    company.change_scope(lambda scope: scope.update(builders=[f"https://github.com/{workflow}"]))
+    predicate = json.loads((company.origin / "provenance.json").read_text())
+    assert audit_commit(auditor, company, predicate)[0] == "fail"
 
 
 def test_the_commit_of_a_deleted_branch_is_unknown_until_it_is_fetched(auditor, company):
