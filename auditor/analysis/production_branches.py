@@ -35,6 +35,14 @@ class CommitLocation(NamedTuple):
     """Whether the audit has the history of the repository."""
 
 
+class HostedBranches(NamedTuple):
+    """The production branches of a repository on GitHub."""
+
+    repository: str
+    names: list[str]
+    """The default branch is first."""
+
+
 class _Clone(NamedTuple):
     default_branch: str
     commits: dict[str, set[bytes]]
@@ -45,14 +53,20 @@ class _Clone(NamedTuple):
 
 class ProductionBranches:
     """The histories of the production branches. `deployed`: repository -> further branches that its files deploy to
-    production. `changes`: the commits that GitHub lists for production branches."""
+    production. `changes`: the commits that GitHub lists for production branches. `hosted`: the repositories whose
+    commits GitHub compares if their clone is missing or incomplete."""
 
     def __init__(
-        self, context: CollectContext, deployed: Mapping[str, Iterable[str]], changes: Iterable[Change] = ()
+        self,
+        context: CollectContext,
+        deployed: Mapping[str, Iterable[str]],
+        changes: Iterable[Change] = (),
+        hosted: Iterable[HostedBranches] = (),
     ) -> None:
         self._context, self._deployed = context, deployed
         self._places = {it.remote.lower(): it for it in (context.own, *context.places) if it is not None and it.remote}
         self._listed = {(repository_of_branch(each.branch).lower(), each.commit): each.branch for each in changes}
+        self._hosted = {each.repository.lower(): each for each in hosted}
         self._clones: dict[Path, _Clone] = {}
 
     def find_checkout(self, remote: str) -> RepositoryRoot | None:
@@ -64,9 +78,25 @@ class ProductionBranches:
 
     def locate(self, remote: str, commit: str) -> CommitLocation:
         """Return where a commit of the repository `HOST/OWNER/NAME` is."""
-        if listed := self._listed.get((remote.partition("/")[2].lower(), commit)):
+        name = remote.partition("/")[2].lower()
+        if listed := self._listed.get((name, commit)):
             repository, branch = split_branch_id(listed)
             return CommitLocation(repository, branch)
+        found, hosted, server = (
+            self._locate_in_checkout(remote, commit),
+            self._hosted.get(name),
+            self._context.file_server,
+        )
+        if found.branch is not None or hosted is None or server is None or not COMMIT.fullmatch(commit):
+            return found
+        context = self._context.separate()  # like the history of a clone, the responses are no part of the evidence
+        try:
+            containing = (it for it in hosted.names if server.contains(hosted.repository, it, commit, context))
+            return CommitLocation(hosted.repository, next(containing, ""), hosted.names[0])
+        except Unreadable as error:
+            return found._replace(reason=f"{found.reason}, and {error.reason}")
+
+    def _locate_in_checkout(self, remote: str, commit: str) -> CommitLocation:
         place = self.find_checkout(remote)
         if place is None or not (place.codeowners_root / ".git").exists():
             hint = f"Clone {remote}, and run the audit in the folder that contains your checkouts."
@@ -81,7 +111,7 @@ class ProductionBranches:
         for remote, place in self._places.items():
             root = place.codeowners_root
             with suppress(Unreadable), closing(Commits(root)) as commits:
-                if (head := self.locate(remote, commits.resolve("HEAD"))).branch == "":
+                if (head := self._locate_in_checkout(remote, commits.resolve("HEAD"))).branch == "":
                     yield root, open_references(root).read_pushed_branches()[head.default_branch]
 
     def _locate_in_clone(self, place: RepositoryRoot, commit: str) -> CommitLocation:

@@ -55,3 +55,9 @@ class KnownFiles(Struct):
     def find_immutable_release(self, repository: str, tag: str, context: CollectContext) -> At | None:
         self.missed |= self.server is None
         return None if self.server is None else self.server.find_immutable_release(repository, tag, context)
+
+    def contains(self, repository: str, branch: str, commit: str, context: CollectContext) -> bool:
+        if self.server is None:
+            self.missed = True
+            raise Unreadable("only the main process can read it")
+        return self.server.contains(repository, branch, commit, context)

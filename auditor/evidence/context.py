@@ -142,6 +142,9 @@ class FileServer(Protocol):
     def find_immutable_release(self, repository: str, tag: str, context: CollectContext) -> At | None:
         """Return the evidence that a tag belongs to an immutable release, None if it does not or the request fails."""
 
+    def contains(self, repository: str, branch: str, commit: str, context: CollectContext) -> bool:
+        """Return whether a branch contains a commit now. Raises Unreadable, also if one of them does not exist."""
+
 
 class HostedBundle(Struct, frozen=True):
     """A Sigstore bundle that is stored with the repositories instead of in a registry."""

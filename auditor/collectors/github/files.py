@@ -9,6 +9,7 @@ from urllib.parse import quote, urlsplit
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.api import Api, encode_path
+from auditor.collectors.github.comparisons import IS_CONTAINED, build_comparison
 from auditor.collectors.github.credentials.auth import Credentials, read_credentials
 from auditor.collectors.github.repositories import EXCLUDE, owner_of
 from auditor.errors import UsageError
@@ -69,6 +70,21 @@ class GithubFiles:
             return None
         return response.at("immutable") if response.value.get("immutable") is True else None
 
+    def contains(self, repository: str, branch: str, commit: str, context: CollectContext) -> bool:
+        """Return whether a branch contains a commit now. Raises Unreadable, also if one of them does not exist."""
+        # A comparison by name could select a tag with the name of the branch.
+        response = self._get(repository, f"branches/{encode_path(branch)}", context, is_immutable=False)
+        match response.value if response else None:
+            case {"commit": {"sha": str(head)}} if _COMMIT.fullmatch(head):
+                response = self._get(repository, build_comparison(head, commit), context, is_immutable=True)
+            case _:
+                raise Unreadable(f"GitHub has no branch `{clip(branch)}`")
+        match response.value if response else None:
+            case {"status": str(status)} if status in IS_CONTAINED:
+                return IS_CONTAINED[status]
+            case _:
+                raise Unreadable(f"GitHub cannot compare commit {commit[:7]} with `{clip(branch)}`")
+
     def _find_commit(self, repository: str, ref: str, context: CollectContext) -> str:
         response = self._get(repository, f"commits/{encode_path(ref)}?per_page=1", context, is_immutable=False)
         value = response.value if response else None
@@ -84,7 +100,7 @@ class GithubFiles:
         """Return a response and record it, None if the resource does not exist. Raises Unreadable."""
         try:
             api = self._api(repository, context)
-            answer = self._request(api, repository, f"/repos/{repository}/{path}", context, is_immutable=is_immutable)
+            answer = self._request(api, f"/repos/{repository}/{path}", context, is_immutable=is_immutable)
             if answer.status in _NOT_FOUND:
                 return None
             if answer.status != 200:
@@ -97,16 +113,14 @@ class GithubFiles:
             raise Unreadable("the credentials for GitHub are invalid") from None
         return context.answered(answer, value, uri=api.client.address(answer))
 
-    def _request(
-        self, api: Api, repository: str, path: str, context: CollectContext, *, is_immutable: bool
-    ) -> StoredResponse:
+    def _request(self, api: Api, path: str, context: CollectContext, *, is_immutable: bool) -> StoredResponse:
         """Return the response that this run already has, or request it. Raises RequestError and Unreadable."""
         requested = context.answers.requested_files
         if path not in requested:
             stored = api.client.get_stored(path) if is_immutable else None
             if stored is not None and stored.status == 200:
                 return stored
-            if not self._is_audited(repository) and self._count(requested) >= MAX_REQUESTS:
+            if self._is_limited(path) and self._count(requested) >= MAX_REQUESTS:
                 reason = f"this run has used its {MAX_REQUESTS} requests for files of other repositories"
                 raise Unreadable(reason, "Run the command again: files that were read are cached.")
             try:
@@ -121,9 +135,14 @@ class GithubFiles:
     def _count(self, paths: dict[str, Any]) -> int:
         """Return the number of requests that count toward the limit. Paths are only added, so each is checked once."""
         added = islice(reversed(paths), max(0, len(paths) - self._counted))
-        self._outside += sum(not self._is_audited("/".join(path.split("/")[2:4])) for path in added)
+        self._outside += sum(map(self._is_limited, added))
         self._counted = len(paths)
         return self._outside
+
+    def _is_limited(self, path: str) -> bool:
+        """Return whether a request counts toward the limit. Only commits of audited repositories are compared."""
+        owner, name, resource = path.split("/")[2:5]
+        return resource not in {"branches", "compare"} and not self._is_audited(f"{owner}/{name}")
 
     def _is_audited(self, repository: str) -> bool:
         """Return whether the audit reads all files of a repository anyway."""

@@ -13,7 +13,8 @@
 #   - If several builds gave the same digest, one merged commit is enough.
 #   - The result is unknown if the clone lacks the commit, or if it is shallow. Without a clone, it is
 #     unknown too, but does not affect the exit code.
-#   - A commit that GitHub lists for the audit period needs no clone.
+#   - If GitHub is a source for the repository, it compares the commits that the clone lacks. You then need
+#     no clone.
 # related_resources:
 #   - ref: https://slsa.dev/spec/v1.2/verifying-artifacts
 #     description: SLSA, verifying artifacts

@@ -9,7 +9,8 @@
 #   - A production branch is the default branch, a branch in `scope.production.branches`, or a branch that a
 #     delivery in the files follows. An older commit of such a branch passes.
 #   - A sync from a local folder fails, because its manifests are in no commit.
-#   - The result is unknown if the status is stale or malformed, or if the clone lacks the commit.
+#   - The result is unknown if the status is stale or malformed, or if neither the clone nor GitHub has
+#     the commit.
 #   - A chart from a registry has no commit, so it has no result.
 #   - Two commits are only claims: the one in the annotations of an artifact, and the one that Flux has last
 #     fetched for a chart without `reconcileStrategy: Revision`. They fail if they are unmerged, and never pass.

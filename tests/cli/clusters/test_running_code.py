@@ -15,6 +15,8 @@ from tests.helpers.repositories import git
 from tests.readers.oci import real_registry
 from tests.readers.oci.real_cosign import Cosign
 from tests.readers.oci.writing import BUILDER, Shelf, provenance
+from tests.servers.github import compliant, history
+from tests.servers.github.server import GitHub
 
 # ruff: noqa: F811
 
@@ -45,11 +47,13 @@ class Company:
         shutil.copy(self._cosign.folder / "cosign.pub", self.folder)
         self.configure()
 
-    def configure(self, *, has_checkout=True, **settings):
+    def configure(self, *, has_checkout=True, github=None, **settings):
         sources = {
             "kubernetes": {"context": "prod-us"},
             "registry": {"hosts": {self.address: {"url": f"http://{self.address}"}}},
         } | ({"repository": {"path": "orders"}} if has_checkout else {})
+        if github:
+            sources["github"] = github
         scope = {
             "production": {"namespaces": ["prod"], "images": [f"{self.address}/my-org/*"]},
             "signers": [{"name": "release", "public_key": "cosign.pub"}],
@@ -274,6 +278,41 @@ def test_a_configuration_without_a_checkout_gets_a_question_but_no_exit_code(aud
     assert statuses(report) == {image: "unknown"}
     assert "Clone github.com/my-org/orders" in questions(report)[0]["answers"][0]["text"]
     assert auditor("audit").code == 0
+
+
+@pytest.fixture
+def github(company, monkeypatch):
+    """Return a server with the repository, and the commits of its branches. There is no clone."""
+    world = compliant.world()
+    repository = history.repository(world, "my-org/orders", {"app.py": b"1"})
+    commits = {"first": repository.branches["main"]}
+    for branch in ("main", "release/1", "feature"):
+        date = "2026-01-06T09:00:00Z"
+        commit = history.commit(repository, {"app.py": b"2"}, branch, date, None, parents=(commits["first"],))
+        history.push(repository, branch, commit.sha, None, date)
+        commits[branch] = commit.sha
+    with GitHub(world, checked=False) as server:
+        monkeypatch.setenv("GITHUB_TOKEN", compliant.ADMINISTRATOR)
+        monkeypatch.setenv("GITHUB_API_URL", server.url)
+        source = {"repositories": ["my-org/orders"], "api_url": server.url}
+        company.configure(has_checkout=False, github=source, controls={"select": [CONTROL]})
+        company.change_scope(lambda scope: scope["production"].update(branches=["release/*"]))
+        yield server, commits
+
+
+def test_github_compares_commits_in_place_of_a_clone(auditor, company, github):
+    commits = github[1] | {"missing": "d" * 40}
+    expected = {"first": "pass", "release/1": "pass", "feature": "fail", "missing": "unknown"}
+    images = {company.build(commits[name]): status for name, status in expected.items()}
+    company.run(*images)
+    assert statuses(report_of(auditor)) == images
+
+
+def test_an_outage_of_the_comparison_is_no_improvement(auditor, company, github):
+    server, commits = github
+    server.order(f"/repos/my-org/orders/compare/{commits['main']}...{commits['feature']}", status=500, times=99)
+    company.run(company.build(commits["feature"]))
+    assert auditor("audit").code == 3
 
 
 def test_an_image_that_cannot_be_read_is_unknown(auditor, company):

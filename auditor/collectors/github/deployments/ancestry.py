@@ -8,6 +8,7 @@ from itertools import islice
 
 from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.github.api import encode_path
+from auditor.collectors.github.comparisons import IS_CONTAINED, build_comparison
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules import rulesets
@@ -17,7 +18,6 @@ from auditor.readers.http.errors import RequestError
 
 NEEDS = "Contents: read"
 MAX_COMPARISONS = 100
-_IS_CONTAINED = {"identical": True, "behind": True, "ahead": False, "diverged": False}
 
 
 class Ancestry:
@@ -85,10 +85,9 @@ class Ancestry:
             hint = "Set a shorter period in `sources.github.since`."
             raise RequestError(reason, hint, code="deployment.too-many-comparisons", hint_type="source")
         self._left -= 1
-        # Only the first page contains the changed files, whose content must not be recorded.
-        path = f"/compare/{encode_path(self._find_head(branch))}...{encode_path(commit)}?per_page=1&page=2"
+        path = f"/{build_comparison(self._find_head(branch), commit)}"
         try:
-            return _IS_CONTAINED[self._repository.get(path, needs=NEEDS).value["status"]]
+            return IS_CONTAINED[self._repository.get(path, needs=NEEDS).value["status"]]
         except RequestError as error:
             if error.message.startswith("No common ancestor"):
                 return False
