@@ -8,20 +8,17 @@ An object is the same if its cluster, namespace, kind and name are equal. Its re
 """
 
 import re
-from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
 from msgspec import UNSET
 
 from auditor.analysis.extents import Extent, exceeds, measure
-from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.analysis.kubernetes.rendered_objects import ChartObject, find_rendered, is_other_stage
 from auditor.model.evidence import Evidence
-from auditor.model.facts.charts import Chart
 from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
 from auditor.model.ids import join_id, resource_id, split_id
 from auditor.model.report import Finding, Result
-from auditor.readers.text.images import split
 
 _RUNNING_BY_DIGEST = "digests.running_by_digest"
 _MANIFEST_BY_DIGEST = "digests.workloads_by_digest"
@@ -75,73 +72,26 @@ def find_counterparts(results: Sequence[Result], evidence: Evidence) -> list[Cou
     if not evidence.observed:
         return []
     written = {(result.control, result.subject): result for result in results if result.aspect == "design"}
-    names, found = _WrittenNames(evidence), []
+    rendered, found = find_rendered(evidence), []
     for running in results:
         if running.aspect == "implementation" and evidence.containers.get(running.container) == "cluster":
-            key = next((each for each in names.list_keys(running) if each in written), None)
+            key = next((each for each in _list_keys(running, evidence, rendered) if each in written), None)
             if key is not None:
                 found.append(Counterparts(written[key], running))
     return found
 
 
-class _Rendered(NamedTuple):
-    """An object of a production chart."""
-
-    chart: str
-    namespace: str
-    """Empty if the files do not contain it."""
-    images: frozenset[str]
-    """The images of its Pods, without versions."""
-
-
-class _WrittenNames:
-    """Translates the IDs of a running cluster to those of the files."""
-
-    def __init__(self, evidence: Evidence) -> None:
-        self._evidence = evidence
-        self._rendered: dict[str, list[_Rendered]] = defaultdict(list)
-        """`KIND/NAME` -> the objects with this name."""
-        for variant, chart in evidence.chart.items():
-            for each in (chart.objects or ()) if chart.production else ():
-                name = f"{each.kind}/{each.name}"
-                self._rendered[name].append(self._describe(variant, chart, name))
-
-    def _describe(self, variant: str, chart: Chart, name: str) -> _Rendered:
-        rollout = self._evidence.rollout.get(join_id(variant, name))
-        with_pods = (rollout.target if rollout else "") or name
-        containers = [each for each in chart.containers or () if each.object == with_pods]
-        namespace = next((each.namespace for each in containers if each.namespace), chart.namespace)
-        return _Rendered(resource_id(variant), namespace, frozenset(split(each.image)[0] for each in containers))
-
-    def list_keys(self, running: Result) -> Iterator[tuple[str, str]]:
-        """Yield each control and resource under which the files can have a result, the most specific first."""
-        is_digest = running.control == _RUNNING_BY_DIGEST
-        control, cluster = _MANIFEST_BY_DIGEST if is_digest else running.control, running.container
-        yield control, running.subject
-        if cluster not in self._evidence.cluster:
-            if names_other_environment(cluster):
-                return
-            yield control, UNNAMED_CLUSTER + running.subject.removeprefix(cluster)
-        identity, part = split_id(running.subject)
-        name = "/".join(identity.split("/")[-2:])
-        if chart := self._find_chart(identity, name):
-            subject = join_id(chart, f"{name}/{part}" if part else name)
-            yield (_CHART_BY_DIGEST, chart) if is_digest else (control, subject)
-
-    def _find_chart(self, identity: str, name: str) -> str:
-        """Return the only chart that renders a running object, "" if there is none or there are several. If the
-        namespace of a chart is unknown, an image of the object must be the same."""
-        if name not in self._rendered:
-            return ""
-        live, scope = self._evidence.live, identity.removesuffix(name)
-        rollout = live.rollout.get(identity)
-        workload = live.workload.get(scope + ((rollout.target if rollout else "") or name))
-        if workload is None:
-            return ""
-        images = {split(each.image)[0] for each in workload.containers or ()}
-        charts = {
-            each.chart
-            for each in self._rendered[name]
-            if each.namespace == workload.namespace or (not each.namespace and images & each.images)
-        }
-        return charts.pop() if len(charts) == 1 else ""
+def _list_keys(
+    running: Result, evidence: Evidence, rendered: Mapping[str, list[ChartObject]]
+) -> Iterator[tuple[str, str]]:
+    """Yield each control and resource under which the files can have a result, the most specific first."""
+    is_digest = running.control == _RUNNING_BY_DIGEST
+    control, cluster = _MANIFEST_BY_DIGEST if is_digest else running.control, running.container
+    yield control, running.subject
+    if cluster not in evidence.cluster and not is_other_stage(cluster, evidence):
+        yield control, UNNAMED_CLUSTER + running.subject.removeprefix(cluster)
+    identity, part = split_id(running.subject)
+    if identity in rendered:
+        first = rendered[identity][0]
+        chart, name = resource_id(first.variant), f"{first.name}/{part}" if part else first.name
+        yield (_CHART_BY_DIGEST, chart) if is_digest else (control, join_id(chart, name))

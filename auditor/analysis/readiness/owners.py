@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from itertools import filterfalse, product
 
+from auditor.analysis.kubernetes.rendered_objects import find_rendered
 from auditor.analysis.readiness.attribution import unite
 from auditor.analysis.readiness.footprint import Footprint, name_image
 from auditor.analysis.readiness.inventory import Inventory
@@ -11,7 +12,7 @@ from auditor.analysis.readiness.services import Services
 from auditor.model.control import PARTS, Control
 from auditor.model.evidence import Evidence, Facts
 from auditor.model.facts.kubernetes import updated_image_id
-from auditor.model.ids import container_of, parent_of, prefixes, resource_id
+from auditor.model.ids import container_of, local_name, parent_of, prefixes, resource_id
 from auditor.model.question import UNLISTED_NAMESPACES_SUFFIX
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import AskedControl, Finding, Result
@@ -43,6 +44,7 @@ class Owners:
             self._add_footprint(footprint)
             for cluster, image in product(clusters, {*footprint.images, *footprint.builders}):
                 self._rows[updated_image_id(cluster, image)].add(footprint.name)
+        self._add_rendered(evidence)
         for coverage, rules in inventory.namespaces.rules.items():
             self._rows.setdefault(coverage, set())
             for rule in rules:
@@ -66,6 +68,17 @@ class Owners:
                 self._consumers[builder].add(footprint.name)
         for resource in resources:
             self._rows[resource].add(footprint.name)
+
+    def _add_rendered(self, evidence: Evidence) -> None:
+        """Give a running object to the rows of the chart that renders it, also if it runs another image."""
+        users: dict[tuple[str, str], set[str]] = defaultdict(set)
+        for name, footprint in self._footprints.items():
+            for workload in (each for each in footprint.workloads if each.chart):
+                for resource in (workload.id, *workload.rollouts):
+                    users[workload.variant, local_name(resource)].add(name)
+        for identity, objects in find_rendered(evidence).items():
+            if names := unite(users, [(each.variant, each.name) for each in objects]):
+                self._rows[identity].update(names)
 
     def _add_facts(self, facts: Facts) -> None:
         """Add the resources that can belong to no service."""

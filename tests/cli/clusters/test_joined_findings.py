@@ -63,8 +63,8 @@ def lay_chart(lay):
     """Return a function like `lay`, for a chart that renders the workload in a namespace."""
     real.needs_helm()
 
-    def write(running, space="prod"):
-        written = pages()
+    def write(running, space="prod", image=TAGGED):
+        written = pages(image)
         written["metadata"]["namespace"] = space
         chart = {"apiVersion": "v2", "name": "pages", "version": "1.0.0"}
         save({"chart/Chart.yaml": chart, "chart/templates/pages.yaml": written})
@@ -179,6 +179,11 @@ def test_a_chart_and_its_running_workload_are_joined_and_share_waivers(lay_chart
 def test_a_chart_for_another_namespace_is_another_workload(lay_chart):
     report = auditing.judge(lay_chart(pages(), "prod-eu"))
     assert not any(finding.same_as for result in report.results for finding in result.findings)
+
+
+def test_a_running_workload_with_another_image_still_belongs_to_the_service_of_its_chart(lay_chart):
+    report = auditing.judge(lay_chart(pages("ghcr.io/my-org/other:1"), image=PINNED))
+    assert [row.prerequisites["digests"].mark for row in report.readiness.services] == ["fail", "fail"]
 
 
 def test_manifests_without_a_cluster_are_joined_with_each_production_cluster(auditor, clusters):
