@@ -8,6 +8,7 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.analysis.extents import accepted_by, has_bounds
+from auditor.analysis.joined_findings import list_both_sides
 from auditor.api.collection import collect_project
 from auditor.api.edits import read_baseline
 from auditor.api.evaluation import run_policies
@@ -31,7 +32,6 @@ from auditor.policy.baseline import as_entry, record_findings, with_current_ids,
 from auditor.readers.git.history import History
 from auditor.readers.git.uncommitted import list_uncommitted
 from auditor.readers.text.files import Unreadable, git_root
-from auditor.reports.common.joined import list_both_sides
 from auditor.reports.common.words import one_line, sentences
 from auditor.version import full_version
 from auditor.words import join_words, plural

@@ -33,6 +33,7 @@ from msgspec.structs import replace
 from auditor import __version__, config
 from auditor.analysis.change_waivers import FOR_THE_REGISTER, list_companions
 from auditor.analysis.extents import Extent, is_listed, measure
+from auditor.analysis.joined_findings import list_both_sides
 from auditor.api.acceptance import Selection, find_maximum_days
 from auditor.api.edits import read_configuration
 from auditor.api.problems import (
@@ -56,7 +57,6 @@ from auditor.policy.library import aliases
 from auditor.policy.waivers import SOUND, find_fault, is_past_event, names_accounts
 from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.baseline import mark_existing
-from auditor.reports.common.joined import list_both_sides
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.words import one_line
 from auditor.version import parse_version

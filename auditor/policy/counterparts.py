@@ -14,7 +14,7 @@ from typing import NamedTuple
 from msgspec import UNSET
 
 from auditor.analysis.extents import Extent, exceeds, measure
-from auditor.analysis.kubernetes.rendered_objects import ChartObject, find_rendered, is_other_stage
+from auditor.analysis.readiness.rendered_objects import ChartObject, find_rendered, is_other_stage
 from auditor.model.evidence import Evidence
 from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
 from auditor.model.ids import join_id, resource_id, split_id

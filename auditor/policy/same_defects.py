@@ -3,7 +3,7 @@
 Each side keeps its result, because the next release can fix one side before the other, and because an assessor needs
 both the design and the implementation of a control. The keys of results therefore never depend on the other side.
 Instead, a waiver or baseline entry for one side also accepts the other, and `link_findings` marks the finding of the
-cluster as a repetition. No total counts it, and `reports/common/joined.py` shows it as a second location.
+cluster as a repetition. No total counts it, and `analysis/joined_findings.py` shows it as a second location.
 """
 
 from collections import defaultdict

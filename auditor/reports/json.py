@@ -11,13 +11,13 @@ from typing import Any
 
 import msgspec
 
+from auditor.analysis.joined_findings import hide_repetitions, restore_repetitions
 from auditor.errors import EvidenceError
 from auditor.evidence.chunks import hash_pieces
 from auditor.evidence.upgrade import upgrade_json
 from auditor.model.control import PREREQUISITE_FAMILIES
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report
-from auditor.reports.common.joined import hide_repetitions, restore_repetitions
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.problems import list_lines
 from auditor.reports.common.words import COMMAND

@@ -41,7 +41,8 @@ def test_an_audit_finds_in_the_cluster_what_the_demo_shows(recorded, auditor, mo
         got = auditor("audit", "--config", file, "--format", "json")
     report = json.loads(got.out)
     assert (got.code, report["gaps"]) == (1, []), got.err
-    found = {(result["control"], result["aspect"], result["subject"]): result["status"] for result in report["results"]}
+    results = [*report["results"], *report["joined"]]
+    found = {(result["control"], result["aspect"], result["subject"]): result["status"] for result in results}
     shown = auditing.statuses(auditing.judge(auditing.demo()))
     assert of_cluster(found) == of_cluster(shown)
     assert "fail" in of_cluster(found).values()

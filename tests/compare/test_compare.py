@@ -44,7 +44,9 @@ def test_equal_reports(report):
     comparison = compare(Sides(report, report, "before"))
     assert comparison.differences == []
     assert comparison.exit_code == 0
-    assert comparison.unchanged["fail"] == sum(result.status == "fail" for result in report.results)
+    assert comparison.unchanged["fail"] == sum(
+        result.status == "fail" and not result.repeats for result in report.results
+    )
 
 
 @pytest.mark.parametrize(

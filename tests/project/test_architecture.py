@@ -242,7 +242,7 @@ IMPORTS = {
     "analysis.(people|settings.(__init__|rules)|steps|tools)": "workflow gocdnext",
     "analysis.tools.hooks.helm.helm.*": "",
     "analysis.(__init__|change_waivers|extents|outages|plan_limits|production|questions|readiness|scope|vocabulary)": "all",
-    "analysis.(custom_proofs|parameter_direction|postponed|regressions|saved_commands)": "all",
+    "analysis.(custom_proofs|joined_findings|parameter_direction|postponed|regressions|saved_commands)": "all",
     "analysis.vocabulary.secrets": "workflow gocdnext",
     "analysis.rollouts.(__init__|past_runs|pod_settings)": "manifests kustomize chart",
     "collect.resolve": "workflow gocdnext",

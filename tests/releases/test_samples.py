@@ -145,7 +145,8 @@ def test_the_results_of_a_stored_bundle_are_proven(auditor, release, bundle):
 
 
 def list_statuses(report):
-    return {(each["control"], each["aspect"], each["subject"]): each["status"] for each in report["results"]}
+    results = [*report["results"], *report.get("joined", ())]
+    return {(each["control"], each["aspect"], each["subject"]): each["status"] for each in results}
 
 
 @pytest.mark.parametrize("release", WITH_CLUSTER)

@@ -7,6 +7,7 @@ from html import unescape
 import pytest
 from msgspec.structs import replace
 
+from auditor.analysis.joined_findings import join_sides
 from auditor.analysis.readiness import readiness_of
 from auditor.api.rendering import render
 from auditor.reports.common.answer import answer
@@ -17,7 +18,7 @@ from tests.reports.text.screens import flat, screen
 
 def read(report, name):
     """Return the words of a format."""
-    page = screen(report) if name == "screen" else render(report, name).decode()
+    page = screen(join_sides(report)) if name == "screen" else render(report, name).decode()
     return flat(unescape(re.sub(r"</?[a-z][^>]*>", " ", page)) if name == "html" else page)
 
 
@@ -35,7 +36,7 @@ def with_advice():
 def test_formats_for_people_agree_with_the_json_report(with_advice, name):
     document = json.loads(render(with_advice, "json"))
     problems = sum(each["enforced"] for each in document["problems"])
-    findings = sum(each.status == "fail" and each.enforced for each in with_advice.results)
+    findings = sum(each["status"] == "fail" and each["enforced"] for each in document["results"])
     services = sum(each["kind"] == "service" for each in document["readiness"]["services"])
     assert 0 < problems < len(document["problems"])
 

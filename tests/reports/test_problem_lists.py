@@ -36,7 +36,11 @@ def test_no_finding_is_lost() -> None:
     edits = [controls for each in outline.outline(report, list_problems(report)) for _, controls in each.edits]
     listed = [result for controls in edits for groups in controls.values() for same in groups for result in same]
     assert {(r.control, r.subject, f.message, f.at) for r in listed for f in r.findings} == {
-        (r.control, r.subject, f.message, f.at) for r in report.results if r.status == "fail" for f in r.findings
+        (owner.control, owner.subject, f.message, f.at)
+        for r in report.results
+        if r.status == "fail"
+        for f in r.findings
+        for owner in [f.same_as[0] if f.is_repeated else r]
     }
 
 

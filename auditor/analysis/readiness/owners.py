@@ -4,10 +4,10 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from itertools import filterfalse, product
 
-from auditor.analysis.kubernetes.rendered_objects import find_rendered
 from auditor.analysis.readiness.attribution import unite
 from auditor.analysis.readiness.footprint import Footprint, name_image
 from auditor.analysis.readiness.inventory import Inventory
+from auditor.analysis.readiness.rendered_objects import find_rendered
 from auditor.analysis.readiness.services import Services
 from auditor.model.control import PARTS, Control
 from auditor.model.evidence import Evidence, Facts

@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
+from auditor.analysis.joined_findings import join_sides
 from auditor.api.notify.causes import Changes, Earlier, describe_systems
 from auditor.api.notify.cleaning import MAX_SENTENCE, clean_text, valid_link
 from auditor.api.notify.wording import may_weaken
@@ -15,7 +16,6 @@ from auditor.model.notification import EFFECTS, CauseLine, Effect, Notification
 from auditor.model.report import Report
 from auditor.readers import ci_environment
 from auditor.reports.common import assumptions, services, shared
-from auditor.reports.common.joined import join_sides
 from auditor.words import plural
 
 MAX_LINES = 10

@@ -12,6 +12,7 @@ import click
 from msgspec.structs import replace
 
 from auditor.analysis.change_waivers import list_companions
+from auditor.analysis.joined_findings import list_both_sides
 from auditor.api.problems import describe_label, find_problem, find_question, may_name_question
 from auditor.api.runtime import Runtime, current_folder
 from auditor.cli import common, options, terminal
@@ -34,7 +35,6 @@ from auditor.readers.text.files import git_root
 from auditor.reports import text
 from auditor.reports.common import services, shared
 from auditor.reports.common.baseline import mark_existing
-from auditor.reports.common.joined import list_both_sides
 from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
 from auditor.reports.text.summary import command_for
 from auditor.words import more_lines, plural

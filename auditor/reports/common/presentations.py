@@ -5,12 +5,12 @@ from typing import Literal
 
 from msgspec import Struct
 
+from auditor.analysis.joined_findings import join_sides
 from auditor.analysis.postponed import omit_differences
 from auditor.model.report import Report
 from auditor.reports.common import first_steps
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.changes import without_previous_run
-from auditor.reports.common.joined import join_sides
 
 
 class Presentation(Struct, frozen=True):

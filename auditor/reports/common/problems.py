@@ -21,13 +21,13 @@ from collections.abc import Iterable, Mapping
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.joined_findings import join_sides
 from auditor.analysis.plan_limits import is_missing
 from auditor.analysis.postponed import find_omitted_controls
 from auditor.model.control import SEVERITIES, Key
 from auditor.model.report import ProblemEdit, ProblemLine, Report, Result
 from auditor.reports.common import same_fix, shared
 from auditor.reports.common.baseline import mark_existing
-from auditor.reports.common.joined import join_sides
 from auditor.reports.common.problem_parts import Names, Problem, join_parts, list_parts
 from auditor.reports.common.problem_plans import MatchedPlan, match_plans
 from auditor.reports.common.tiers import Tiers

@@ -17,13 +17,13 @@ from typing import NamedTuple
 
 import msgspec
 
+from auditor.analysis.joined_findings import list_under_other_controls
 from auditor.discovery.unsupported_deployments import PARTLY_READ
 from auditor.model import exit_codes
 from auditor.model.control import FAMILIES, SEVERITIES, SHARED_FAMILY, Aspect, Status, family_order
 from auditor.model.record import ORGANIZATION, Record, group_by
 from auditor.model.report import INCONCLUSIVE, AskedControl, Finding, Report, Result, needs_unconfigured_source
 from auditor.reports.common import regressions, shared
-from auditor.reports.common.joined import list_under_other_controls
 from auditor.reports.common.readiness.left_out import describe_left_out
 from auditor.reports.common.words import ALL_STATUSES, CONFIRMED, KNOWN, one_line, sentences, worst_status
 from auditor.words import capitalize, inflect, plural, shorten_list

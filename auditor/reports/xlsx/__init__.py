@@ -14,11 +14,11 @@ from itertools import chain, islice, pairwise
 from typing import IO, Any, NamedTuple
 from unicodedata import east_asian_width
 
+from auditor.analysis.joined_findings import list_under_other_controls
 from auditor.model.record import Record
 from auditor.model.report import Report
 from auditor.readers.text.text_cache import cache_separately
 from auditor.reports.common import assumptions, no_production, question_list, questions, unapplied, view
-from auditor.reports.common.joined import list_under_other_controls
 from auditor.reports.common.readiness import describe_custom_controls
 from auditor.reports.common.shared import (
     FAILED,

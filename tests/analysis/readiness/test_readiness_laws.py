@@ -57,7 +57,7 @@ def test_each_failure_of_a_prerequisite_is_in_a_row(audited):
     for report in (original, TableOfServices(original, evidence).add_table(replace(original, results=failed))):
         for index, result in enumerate(report.results):
             control = report.controls[result.control]
-            if result.status == "fail" and control.prerequisite:
+            if result.status == "fail" and control.prerequisite and not result.repeats:
                 cells = (
                     row.prerequisites[PREREQUISITE_FAMILIES[control.prerequisite]] for row in report.readiness.rows
                 )

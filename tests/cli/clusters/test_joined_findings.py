@@ -11,12 +11,12 @@ import yaml
 from msgspec.structs import replace
 
 from auditor import api
+from auditor.analysis.joined_findings import join_sides
 from auditor.compare import Sides, compare
 from auditor.model.configuration import WaiverSpec
 from auditor.policy.baseline import record_findings
 from auditor.reports import json as json_format
 from auditor.reports.common import view
-from auditor.reports.common.joined import join_sides
 from tests import auditing, real
 from tests.cli.clusters.running_clusters import clusters, deployment, namespace, report_of  # noqa: F401 (fixture)
 
