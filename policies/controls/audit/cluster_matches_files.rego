@@ -8,7 +8,7 @@
 #   - The control skips the hooks of delivery tools, and objects that a Kustomize overlay can change or
 #     remove. It also skips the differences that a pending release or a rollback explains.
 #   - For Argo CD and Flux, it compares the whole `spec` of each production delivery and source, except
-#     defaults, intervals, timeouts and retries. For values that can be secrets, a finding names only the keys.
+#     defaults, intervals, timeouts and retries. For possible secrets, a finding names only the keys.
 #   - It also reports a workload that is missing, or that runs another image than its delivery pins.
 #   - A workload that has left Git is a finding if Argo CD or Flux does not delete it.
 #   - If the files define deliveries of a cluster, a production delivery that is in no file is a finding. The

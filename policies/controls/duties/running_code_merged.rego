@@ -38,9 +38,9 @@
 #     nis2-2024-2690: [6.4.1]
 #   remediation: |
 #     Merge the commit with a pull request, and release it again. If it is already merged, run
-#     `git fetch origin` before the audit. After a squash merge, release the squashed commit. If your release tool
-#     commits the version, let it push this commit to the branch, or merge the tag with a merge commit. If you
-#     release from another protected branch, add it to `scope.production.branches` in auditor.yaml.
+#     `git fetch origin` before the audit. After a squash merge, release the squashed commit. If your release
+#     tool commits the version, let it push this commit to the branch, or merge the tag with a merge commit.
+#     If you release from another protected branch, add it to `scope.production.branches` in auditor.yaml.
 #   examples:
 #     passes: |
 #       $ git branch --remotes --contains 9c1e2f4

@@ -13,7 +13,7 @@
 #     the commit.
 #   - A chart from a registry has no commit, so it has no result.
 #   - Two commits are only claims: the one in the annotations of an artifact, and the one that Flux has last
-#     fetched for a chart without `reconcileStrategy: Revision`. They fail if they are unmerged, and never pass.
+#     fetched for a chart without `reconcileStrategy: Revision`. They fail if unmerged, and never pass.
 #   - Everyone who can edit an Application can also write its status. `credentials.no_direct_access`
 #     finds these people.
 # related_resources:
