@@ -188,6 +188,7 @@ def create_tables(assessment: Assessment, register: Register | None) -> list[Tab
         optional.get(columns.CONFIRMATIONS),
         optional.get(columns.QUESTIONS),
         optional.get(columns.READINESS),
+        optional.get(columns.CONTAINERS),
         Table(
             "Not observed",
             "The times in the period without reliable evidence.",
@@ -213,6 +214,7 @@ def _optional_tables(assessment: Assessment) -> dict[str, Table]:
         columns.CONFIRMATIONS: "Statements of management. They were not tested, and no result passes because of them.",
         columns.QUESTIONS: "The open questions and the assumptions of the last run.",
         columns.READINESS: "Whether each service was ready for production in the last run, with the reason for each mark.",
+        columns.CONTAINERS: "The containers that ran in production in the last run, and whether they were reviewed.",
         columns.COMPANY: company.MEANING,
         columns.OBSERVATIONS: rule_text.OBSERVATIONS,
         columns.UPKEEP: rule_text.UPKEEP,

@@ -60,6 +60,7 @@ def connect_sources(
 
     # Run the last collectors, which look up these images.
     context = _run_image_collectors(plan, context, gathered)
+    _decide_container_states(gathered)
 
     # Connect everything else. Each step reads the facts and gaps of the earlier ones.
     hosting = _describe_hosting(plan, context, gathered)
@@ -222,6 +223,14 @@ def _run_image_collectors(plan: Plan, context: CollectContext, gathered: Evidenc
 
         gathered.replace_facts(list(list_running_commits(context, gathered)))
     return context
+
+
+def _decide_container_states(gathered: EvidenceBuilder) -> None:
+    """Give each running container its state, now that the provenance of its image is known."""
+    if running := dict(gathered.live["running_containers"]):
+        from auditor.collect.clusters.container_states import decide_states
+
+        gathered.replace_facts(list(decide_states(running, gathered.facts["running_commit"], gathered.gaps)))
 
 
 def _with_production_images(context: CollectContext, gathered: EvidenceBuilder) -> CollectContext:

@@ -29,7 +29,7 @@ from auditor.model.run import Tree
 
 HEAD = ("as_of", "checkout", "evidence_sha256", "period")
 """Fields that differ in each run. They are stored in its record."""
-_OPTIONAL = ("fail_for", "regressions", "saved_as")
+_OPTIONAL = ("containers_running", "fail_for", "regressions", "saved_as")
 """Fields that are not stored if they are empty."""
 AS_OF = "as_of"
 SMALL = 4096

@@ -13,7 +13,7 @@ from auditor.model.control import Aspect, Severity, Status
 from auditor.model.facts.services import Administrators
 from auditor.model.framework import Relationship
 from auditor.model.history import Days, Irregular, Redefined, Seen
-from auditor.model.readiness import Readiness
+from auditor.model.readiness import ContainerRow, Readiness
 from auditor.model.record import Record
 from auditor.model.report import ConfirmationLine
 from auditor.model.run import RunOrigin
@@ -538,6 +538,8 @@ class RunReadiness(Record, frozen=True, kw_only=True):
     """The rows, with the current names of the services."""
     people: dict[str, str]
     """Service -> number of people, as text."""
+    containers: list[ContainerRow] = []
+    """The containers that ran in production."""
 
 
 class Assessment(Record, frozen=True, kw_only=True):

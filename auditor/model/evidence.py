@@ -32,6 +32,7 @@ from auditor.model.facts import (
 )
 from auditor.model.facts import ci_server as servers
 from auditor.model.facts import repository as repositories
+from auditor.model.facts.containers import RunningContainers
 from auditor.model.facts.readiness import ServiceMark
 from auditor.model.formats import FIRST_RELEASE, FORMAT
 from auditor.model.gap import Gap
@@ -201,6 +202,7 @@ class Facts(Record, frozen=True, kw_only=True):
     cluster: Mapping[str, kubernetes.Cluster] = {}
     namespace: Mapping[str, kubernetes.Namespace] = {}
     workload: Mapping[str, kubernetes.Workload] = {}
+    running_containers: Mapping[str, RunningContainers] = {}
     fetched: Mapping[str, kubernetes.Fetched] = {}
     delivery: Mapping[str, deliveries.Delivery] = {}
     delivery_sync: Mapping[str, deliveries.DeliverySync] = {}

@@ -25,6 +25,7 @@ KIND_NAMES: Mapping[str, str] = {
     "risk_path": "sensitive path",
     "rule_file": "file with audit rules",
     "running_commit": "commit of",
+    "running_containers": "containers of",
     "server_gate": "approval gate",
     "server_group": "group",
     "server_pipeline": "pipeline",

@@ -7,6 +7,7 @@ from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.model.control import PREREQUISITE_FAMILIES, Part
+from auditor.model.facts.containers import ContainerState
 from auditor.model.place import At
 from auditor.model.record import Record
 
@@ -66,6 +67,44 @@ class RunningFinding(Record, frozen=True, kw_only=True):
     """The entry of `running` that states the finding. Empty if there is none."""
 
 
+class ContainerRow(Record, frozen=True, kw_only=True):
+    """The containers of a production workload that have the same name, image and digest."""
+
+    cluster: str
+    """Name of the cluster."""
+    namespace: str
+    """Namespace of the workload."""
+    workload: str
+    """Kind and name, such as `Deployment/pay`."""
+    container: str
+    """Name of the container or image volume."""
+    role: str
+    """`container`, `init`, `ephemeral` or `volume`."""
+    pods: int
+    """Number of Pods. 0 for a template that differs from Git, but has no running Pod."""
+    image: str
+    """Image reference in the Pod."""
+    digest: str
+    """The digest that runs. Empty if it is unknown."""
+    state: ContainerState
+    """`reviewed`: first-party, and from a merged commit; `third_party`: as its template or Git declares; `differs`: not as
+    its template or a merged commit defines it; `unexplained`: nothing defines it; `not_traced`: a source is missing."""
+    reason: str
+    """Why it has this state, as a sentence."""
+    services: list[str]
+    """Names of the services that have this workload."""
+    repository: str = ""
+    """Repository of `commit`."""
+    commit: str = ""
+    """The commit from which the image was built, or else the one that added it to the manifests. Empty if it is unknown."""
+    pull_request: int = 0
+    """Number of the pull request that merged the commit. 0 if there is none, or if it was not read."""
+    approvers: list[str] = []
+    """The people who approved this commit, and did not contribute to it."""
+    location: str = ""
+    """File and line of the image in Git. Empty if it is unknown."""
+
+
 class ReadinessRow(Record, frozen=True, kw_only=True):
     """A service, or the results of a repository or cluster that belong to no service."""
 
@@ -93,11 +132,10 @@ class ReadinessRow(Record, frozen=True, kw_only=True):
     """For a service in `Readiness.services`: the name of each delivery that is known to apply its workloads, such as
     `shop-prod (Argo CD)` -> its location. Missing if none is known."""
     running: list[str] | UnsetType = UNSET
-    """For a service in `Readiness.services`: the commits that it runs, and what Argo CD or Flux has synced, as sentences.
-    Missing if no running cluster shows either."""
+    """For a service in `Readiness.services`: the commits from which its running images were built, as sentences. Missing
+    if no trusted provenance shows any."""
     running_findings: list[RunningFinding] | UnsetType = UNSET
-    """For a service in `Readiness.services`: the findings that show that it does not run what Git contains. They change
-    no mark. Missing if there are none."""
+    """For a service in `Readiness.services`: the findings that show that it does not run what Git contains. Missing if there are none."""
     people_of: str | UnsetType = UNSET
     """The repository from which `people` comes: the one with the worst mark of all that can change the row. Missing if
     this is `name`."""

@@ -35,7 +35,7 @@ from auditor.model.history import Past
 from auditor.model.place import At, Source
 from auditor.model.plans import PlanLimit
 from auditor.model.question import Question, Topic
-from auditor.model.readiness import Readiness
+from auditor.model.readiness import ContainerRow, Readiness
 from auditor.model.record import Record
 from auditor.model.regressions import Regressions
 from auditor.model.run import SavedAs
@@ -615,6 +615,8 @@ class Report(Record, frozen=True, kw_only=True):
     readiness: Readiness | None = None
     """Whether each service is ready for production. null, and missing in the JSON, if no control names an essential
     part."""
+    containers_running: list[ContainerRow] | UnsetType = UNSET
+    """The containers that run in production, the worst state first. Missing if no running cluster shows any."""
     frameworks: dict[str, Framework] = {}
     """Frameworks that the controls refer to, with their clauses."""
     checkout: Checkout | None = None

@@ -31,6 +31,7 @@ OPTIONAL = frozenset(
         "baseline_version",
         "comparison",
         "confirmations",
+        "containers_running",
         "fail_for",
         "history",
         "imported",

@@ -397,6 +397,11 @@ running_commit.commit: {survives: 'it is told beside a finding, and decides noth
 running_commit.default_branch: {survives: 'it is told beside a finding, and decides nothing'}
 running_commit.reference: {survives: 'it is told beside a finding, and decides nothing'}
 running_commit.repository: {survives: 'it is told beside a finding, and decides nothing'}
+running_containers.containers:
+  fails: [audit.containers_accounted]
+running_containers.kind: {survives: 'it is told beside a finding, and decides nothing'}
+running_containers.name: {survives: 'it is told beside a finding, and decides nothing'}
+running_containers.namespace: {survives: 'it is told beside a finding, and decides nothing'}
 schema_change.before: {survives: 'it is told beside a finding, and decides nothing'}
 schema_change.change: {survives: 'it is told beside a finding, and decides nothing'}
 schema_change.declared:

@@ -47,6 +47,7 @@ PLANTED = {
         ("signatures.no_exceptions", f"ClusterPolicy/{SIGNATURE}#verify-image-signature/skipImageReferences"): None,
     },
     deleted: {
+        ("audit.containers_accounted", "prod/Deployment/pay-debug"): "pass",
         ("digests.running_by_digest", "prod/Deployment/pay-debug"): "fail",
         ("rollouts.production_uses_rollouts", "prod/Deployment/pay-debug"): "fail",
     },

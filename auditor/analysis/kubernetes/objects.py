@@ -198,6 +198,31 @@ class ManifestGap(Struct, frozen=True):
         )
 
 
+class PodImage(Struct, frozen=True, kw_only=True):
+    """A container or image volume that is the same in some running Pods."""
+
+    owner: str
+    """NAMESPACE/KIND/NAME of the object that created the Pods, or of the Pod itself."""
+    revision: str
+    """The revision of a StatefulSet or DaemonSet from which they were created."""
+    name: str
+    role: str
+    image: str
+    digest: str
+    pod: str
+    pods: int
+    at: At
+
+
+class Revision(Struct, frozen=True, kw_only=True):
+    """A ReplicaSet or Job that a workload has created."""
+
+    owner: str
+    images: dict[str, str]
+    """Container -> image. Empty in the recorded responses of earlier releases."""
+    is_manual: bool
+
+
 class Manifests(Struct):
     """The objects of a cluster, from its manifests or from the cluster itself."""
 
@@ -241,10 +266,10 @@ class Manifests(Struct):
     deliveries: list[Object] = []
     """The objects of Argo CD and Flux in a running cluster. They are not in `objects`, because the cluster also has
     everything that they install."""
-    running_images: dict[str, dict[str, dict[str, set[str]]]] = {}
-    """NAMESPACE/KIND/NAME of a workload -> container -> image as in the Pod -> digests that run."""
-    ephemeral_containers: dict[str, dict[tuple[str, str], At]] = {}
-    """NAMESPACE/KIND/NAME of a workload -> (name, image) of each ephemeral container in its Pods -> location."""
+    pods: dict[str, list[PodImage]] = {}
+    """ID of a workload -> what its Pods run. If their owner was not read, the ID is that of this owner."""
+    revisions: dict[str, dict[str, Revision]] = {}
+    """ID of a workload -> NAMESPACE/KIND/NAME -> its ReplicaSet or Job."""
     past: PastRuns = field(default_factory=PastRuns)
     """Results of earlier analyses of Rollouts."""
     kube_context: str = ""

@@ -6,7 +6,7 @@ footprint. `owners` assigns the results to the rows. `requirements` lists what m
 `weakened` finds the settings that prevent a ✓, `cells` decides the marks, and `rows` adds the people. `controllers`
 names what a ✓ assumes to be installed, and `unlisted` what has no row. `provenance` finds the repositories of images in
 registries, and `questions` asks for the code and namespaces that the table lacks. `shares` divides a result among the
-services of one chart or pipeline. `running` states which commits they run, and `deliveries` what applies them. `facts`
+services of one chart or pipeline. `containers` lists what they run, and `deliveries` what applies them. `facts`
 gives the table to the controls that read it, and `identities` has the IDs of these facts.
 
 The table is built as the last step of an evaluation, and the report stores it. Formats and `auditor check` read it with
@@ -22,6 +22,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.readiness.cells import Cells
+from auditor.analysis.readiness.containers import Containers
 from auditor.analysis.readiness.controllers import Controllers
 from auditor.analysis.readiness.deliveries import Deliveries
 from auditor.analysis.readiness.footprint import Footprint
@@ -30,7 +31,6 @@ from auditor.analysis.readiness.owners import ServiceOwners
 from auditor.analysis.readiness.questions import ask_for_code, ask_for_namespaces
 from auditor.analysis.readiness.requirements import Requirements, list_requirements, list_unrecorded
 from auditor.analysis.readiness.rows import Rows
-from auditor.analysis.readiness.running import Running
 from auditor.analysis.readiness.services import Services
 from auditor.analysis.readiness.shared_charts import divide_by_values
 from auditor.analysis.readiness.shared_findings import SharedFindings
@@ -77,11 +77,13 @@ class TableOfServices:
         without their findings."""
         if not self._has_table:
             return report
-        table = self._build_services(report, variants, otherwise_passed)
+        containers = Containers(self._evidence, report)
+        table = self._build_services(report, variants, otherwise_passed, containers)
         controllers = Controllers(self._evidence, report.controls)
         table = table.with_cells(lambda cell: _name_assumptions(cell, report, controllers))
         assumed = [question for question in controllers.list_questions() if question not in report.questions]
-        return replace(report, readiness=table, questions=[*report.questions, *assumed])
+        running = containers.list_rows(self._services.footprints) or UNSET
+        return replace(report, readiness=table, containers_running=running, questions=[*report.questions, *assumed])
 
     def list_facts(self, report: Report) -> TableFacts:
         """Return the input of the controls that read the table of a finished report."""
@@ -93,7 +95,7 @@ class TableOfServices:
         return TableFacts(report, readiness_of(report), self._evidence, unread_code, main_images)
 
     def _build_services(
-        self, report: Report, variants: Collection[Result], otherwise_passed: Collection[Key]
+        self, report: Report, variants: Collection[Result], otherwise_passed: Collection[Key], containers: Containers
     ) -> Readiness:
         services = self._services
         owners = ServiceOwners(services, self._evidence, report.controls)
@@ -111,23 +113,20 @@ class TableOfServices:
             others = footprint.repositories - {footprint.home}
             return {part: [it._replace(resources=[*it.resources, *others]) for it in found[part]] for part in found}
 
-        running, deliveries = Running(self._evidence, report), Deliveries(self._evidence, self._sources)
-        shown = [
-            _describe_service(row, services.footprints[row.name], running, deliveries) if row.kind == "service" else row
-            for row in rows.build(services.footprints, owners.find, find_requirements)
-        ]
+        def describe(row: ReadinessRow) -> ReadinessRow:
+            footprint = services.footprints[row.name]
+            return containers.complete(_describe_service(row, footprint, deliveries), footprint, rows.cells)
+
+        deliveries = Deliveries(self._evidence, self._sources)
+        built = rows.build(services.footprints, owners.find, find_requirements)
+        shown = rows.sort(describe(row) if row.kind == "service" else row for row in built)
         table = _complete(rows.join(shown, services.of_repository | services.of_cluster), rows)
         return replace(table, services=shown, unlisted=list(list_unlisted(services, self._evidence)) or UNSET)
 
 
-def _describe_service(
-    row: ReadinessRow, footprint: Footprint, running: Running, deliveries: Deliveries
-) -> ReadinessRow:
+def _describe_service(row: ReadinessRow, footprint: Footprint, deliveries: Deliveries) -> ReadinessRow:
     row = replace(row, deliveries=deliveries.find(footprint) or UNSET)
     row = replace(row, images=sorted(footprint.own_images), synced=footprint.is_only_synced or UNSET)
-    row = replace(
-        row, running=running.describe(footprint) or UNSET, running_findings=running.list_findings(footprint) or UNSET
-    )
     if footprint.is_only_running and row.people == "not_evaluated":
         row = replace(row, people="unknown")
     return replace(row, repository="" if footprint.is_only_running else footprint.home)

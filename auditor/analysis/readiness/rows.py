@@ -45,6 +45,10 @@ class Rows:
                     name=name, kind=footprint.kind, ready=False, people="not_applicable", prerequisites=cells
                 )
                 rows.append(self._with_people(row, footprint.repositories or [name], footprint.images))
+        return self.sort(rows)
+
+    def sort(self, rows: Iterable[ReadinessRow]) -> list[ReadinessRow]:
+        """Return rows in the order of the table."""
         return sorted(rows, key=self._rank)
 
     def join(self, services: list[ReadinessRow], of_repository: Mapping[str, Iterable[str]]) -> list[ReadinessRow]:
@@ -69,7 +73,7 @@ class Rows:
             rows.append(
                 self._with_people(row, [name] if is_counted or kind != "service" else [it.counted for it in parts])
             )
-        return sorted(rows, key=self._rank)
+        return self.sort(rows)
 
     def _with_people(
         self, row: ReadinessRow, repositories: Iterable[str], images: Collection[str] = ()

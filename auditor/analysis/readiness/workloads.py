@@ -63,6 +63,12 @@ def _list_in_clusters(evidence: Evidence, locate: Callable[[At], str], is_own: I
                 for each in sorted(fact.containers or (), key=lambda each: each.role != "container")
                 if each.own or is_own(name_image(each.image), "")
             ]
+            if running := facts.running_containers.get(identity):  # a service stays one if its image is replaced
+                own += (
+                    name_image(each.replaces)
+                    for each in running.containers
+                    if each.replaces and each.state == "unexplained"
+                )
             workload.images.update(own)
             workload.main_image = workload.main_image or next(iter(own), "")
             workload.is_synced |= bool(fact.synced)

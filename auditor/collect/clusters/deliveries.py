@@ -20,6 +20,7 @@ def add_deliveries(plan: Plan, context: CollectContext, gathered: EvidenceBuilde
     others = kubernetes.OtherFacts(
         histories=open_histories(context, gathered),
         workloads=dict(gathered.live["workload"]),
+        written=gathered.facts["workload"],
         applied=dict(gathered.live["applied"]),
         discard_applied=gathered.live["applied"].discard,
         updates=set(gathered.facts["image_update"]),

@@ -21,7 +21,8 @@ rejected.
 
 matching/: compares manifests with the cluster.
 
-synced/: reads what Argo CD and Flux have applied to the running clusters, and compares their objects with the files.
+synced/: reads what Argo CD and Flux have applied to the running clusters, and compares their objects and Pods with
+the files.
 
 people/: finds the people who can change production workloads directly.
 
@@ -63,7 +64,7 @@ _WRITTEN_KINDS = ("fetched", "delivery", "deployed_branch", "image_update", "wor
 """Kinds of fact that only manifests provide."""
 WORKLOAD_KINDS = ("cluster", "cluster_user", "namespace", "workload", *_WRITTEN_KINDS, *ROLLOUT_KINDS)
 """Kinds of fact that are read if the manifests do not contain the cluster's policies."""
-LIVE_KINDS = ("applied", "delivery_sync", "secret", "probe")
+LIVE_KINDS = ("applied", "delivery_sync", "running_containers", "secret", "probe")
 """Kinds of fact that only a running cluster provides."""
 KINDS = tuple(
     dict.fromkeys(("cluster", *POLICY_KINDS, "signer", "cluster_access", *WORKLOAD_KINDS, "deployer", *LIVE_KINDS))
@@ -77,6 +78,7 @@ ELSEWHERE = {
     "files": "sources.kubernetes.manifests",
     "applied": "sources.kubernetes.manifests",
     "delivery_sync": "sources.kubernetes.context",
+    "running_containers": "a new audit with sources.kubernetes.context",
     "fetched": "sources.kubernetes.manifests",
     "secret": "`secrets: true` under sources.kubernetes",
     "probe": "auditor audit --probe",
@@ -136,6 +138,8 @@ class OtherFacts(NamedTuple):
     histories: ProductionBranches
     workloads: Mapping[str, Workload]
     """The workloads of the running clusters."""
+    written: Mapping[str, Workload]
+    """The workloads of the manifests."""
     applied: Mapping[str, Applied]
     """The comparisons of manifests with the clusters."""
     discard_applied: Callable[[str], object]

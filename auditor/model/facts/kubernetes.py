@@ -65,7 +65,7 @@ class WorkloadContainer(Record, frozen=True, kw_only=True):
     name: str
     """Name of the container."""
     role: str
-    """`container`, `init` or `ephemeral`."""
+    """`container`, `init` or `ephemeral`. In a running cluster, also `volume` for an image volume."""
     image: str
     """Image reference as written."""
     tag: str
@@ -80,6 +80,8 @@ class WorkloadContainer(Record, frozen=True, kw_only=True):
     finished in a running Pod. Empty for manifests."""
     by_tag: list[str] = []
     """Digests in `running` that were pulled with the tag in `image`. Several digests mean that the tag was moved."""
+    only_in_pods: bool | UnsetType = UNSET
+    """`true` if Pods run it, but the template has another image or no such container. Missing otherwise."""
     digest_source: Literal["files"] | UnsetType | None = UNSET
     """Present if Kyverno may have added the digest to the tag of a first-party image in a running cluster. `files`: a
     manifest, chart or job shows how the image is deployed; `null`: no such file was read."""
@@ -197,10 +199,10 @@ class Applied(Fact, frozen=True, kw_only=True):
     applied_by: str | UnsetType = UNSET
     """For a workload that differs: its delivery, as `KIND/NAMESPACE/NAME`."""
     skips_review: bool | UnsetType = UNSET
-    """`true` if a delivery has another address, revision or overrides, or its workload another image. Production then
-    runs content that was not reviewed."""
+    """`true` if a delivery has another address, revision or overrides. Production then runs content that was not
+    reviewed."""
     workloads: list[str] | UnsetType = UNSET
-    """For an object of Argo CD or Flux, or a workload with another image: IDs of the affected production workloads."""
+    """For an object of Argo CD or Flux, or a workload that it applies: IDs of the affected production workloads."""
 
     @property
     def differs(self) -> bool:

@@ -17,6 +17,7 @@ _NEVER_COUNTED = frozenset(
     {
         PEOPLE_CONTROL,
         "audit.cluster_matches_files",
+        "audit.containers_accounted",
         "branches.no_bypass",
         "branches.tags_restricted",
         "credentials.no_direct_access",

@@ -39,7 +39,9 @@ _PATH_CONTROLS = (
     "pipelines.reviewed_definition_only",
 )
 """Controls whose findings can let one person change production, the most direct first."""
-_UNREVIEWED_CONTROLS = frozenset({"duties.running_code_merged", "duties.synced_commit_merged"})
+_UNREVIEWED_CONTROLS = frozenset(
+    {"duties.running_code_merged", "duties.synced_commit_merged", "audit.containers_accounted"}
+)
 """Controls whose findings prove that production already runs unreviewed content. Others show only that it could."""
 _CREDENTIAL_CONTROLS = frozenset({same_fix.UNREVIEWED_CODE, "signatures.key_custody"})
 """Controls about exposed credentials in other families than `credentials`."""

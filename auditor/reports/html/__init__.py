@@ -33,6 +33,7 @@ from auditor.reports.common.baseline import list_notices
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.question_list import Entry
 from auditor.reports.common.questions import ALWAYS_ASSUMED
+from auditor.reports.common.readiness import containers
 from auditor.reports.common.register import months
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
 from auditor.reports.common.words import (
@@ -98,6 +99,7 @@ def pieces(report: Report) -> Iterator[str]:
         script=Markup(script),  # noqa: S704 - ours
         policy=templates.content_security_policy(style, script),
         view=view,
+        inventory=containers,
         no_production=no_production,
         audited=view.audited_name(report),
         verdict=view.verdict(report),

@@ -22,6 +22,7 @@ MOST_CHARACTERS = {
     "services": 200_000,
     "readiness": 100_000,
     "problems": 100_000,
+    "containers": 100_000,
 }
 """Type of list -> maximum number of characters on the page that are not compressed."""
 

@@ -354,6 +354,19 @@
     togglePath(opener);
   });
 
+  // The table of containers has its own filters.
+  for (const choices of all("#containers .choices")) {
+    const list = byRoot.get(choices.nextElementSibling);
+    choices.hidden = false;
+    choices.addEventListener("change", () => {
+      const [state, service] = all("select", choices).map((select) => select.value);
+      unfold(list);
+      list.shown = list.items.filter(({ dataset }) => (!state || dataset.state === state) && (!service || dataset.services.split("\n").includes(service)));
+      list.limit = list.start;
+      draw(list);
+    });
+  }
+
   addEventListener("hashchange", follow);
   document.addEventListener("click", (event) => {
     const link = event.target.closest('a[href^="#"]');

@@ -8,9 +8,10 @@ from rich.text import Text
 from auditor.model.control import FAMILIES
 from auditor.model.readiness import MARKS, Mark, Readiness, ReadinessCell, ReadinessRow
 from auditor.model.report import Report, Result
+from auditor.readers.text.images import shorten_digests
 from auditor.reports.common import questions, readiness, services, shared
 from auditor.reports.common.problems import list_problems
-from auditor.reports.common.readiness import COLUMNS
+from auditor.reports.common.readiness import COLUMNS, containers
 from auditor.reports.common.readiness.next_step import needs_earlier_fix
 from auditor.reports.common.readiness.running import Statements
 from auditor.reports.common.service_plan import list_steps
@@ -19,7 +20,7 @@ from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.text.prerequisite_guides import GUIDES, SYNCED_GUIDES, Guide
 from auditor.reports.text.readiness_table import sign
 from auditor.reports.text.summary import command_for
-from auditor.words import capitalize, shorten_list
+from auditor.words import capitalize, plural, shorten_list
 
 _WIDE = 60
 """On a narrower terminal, each reason is below its label."""
@@ -63,6 +64,7 @@ class Reasons:
         for family, title in columns.items():
             if not (row.runs_no_service and row.prerequisites[family].mark == "not_applicable"):
                 yield from self._cell(row.prerequisites[family], title, size)
+        yield from self._describe_containers(row)
         if postponed := readiness.describe_postponed(self._table):
             yield from (EMPTY, Line(Text(postponed)))
         lacking = [title for family, title in columns.items() if row.prerequisites[family].mark in ("fail", "partial")]
@@ -75,6 +77,19 @@ class Reasons:
             mark = (f"{SIGNS[results[0].status]} ", f"bold {COLORS[results[0].status]}") if results else ""
             yield Line(Text.assemble(mark, text), 0, 2)
             yield from (Line(step, 2) for step in self._refer(results))
+
+    def _describe_containers(self, row: ReadinessRow) -> Iterator[Line]:
+        """Yield the rows of the inventory that belong to a service."""
+        own = [each for each in self._report.containers_running or () if row.name in each.services]
+        yield from (EMPTY, Line(Text(f"Containers: {containers.count_states(own)}", "bold"))) if own else ()
+        for each in own:
+            place = f"{each.cluster}/{each.namespace}/{each.workload}, {each.container} in {plural(each.pods, 'Pod')}"
+            yield Line(Text.assemble((containers.STATES[each.state], "bold"), one_line(f": {place}")), 2, 4)
+            image = f"{each.image.partition('@')[0]}@{each.digest}" if each.digest else each.image
+            origin = ", ".join(filter(None, (containers.describe_commit(each), each.location)))
+            yield from (
+                Line(Text(one_line(text)), 4, 4) for text in (shorten_digests(image), each.reason, origin) if text
+            )
 
     def describe_column(self, family: str) -> Iterator[Line]:
         """Yield what a prerequisite prevents, the mark of each row with the worst first, and the order of the steps."""

@@ -1,4 +1,4 @@
-"""The lines about running clusters: which were not read, what they show as production, and how to complete the audit."""
+"""The lines about running clusters: which were not read, what they run and show as production, and how to complete the audit."""
 
 import shlex
 from collections.abc import Iterator, Sequence
@@ -11,6 +11,7 @@ from auditor.model.readiness import Readiness
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report
 from auditor.reports.common import view
+from auditor.reports.common.readiness.containers import count_states
 from auditor.reports.common.readiness.left_out import describe_left_out
 from auditor.reports.common.words import one_line
 from auditor.reports.text.fitting import Need, Part, always
@@ -23,11 +24,9 @@ _MOST_NAMESPACES, _MOST_REGISTRIES, _MOST_CLUSTERS = 6, 3, 3
 def parts(report: Report) -> Iterator[Part]:
     """Yield one part for each line. There are none without a running cluster."""
     running = report.scope.running
-    texts = (
-        (_describe_refusal(report), _describe_scope(report, running), *_list_next_steps(report, running))
-        if running
-        else ()
-    )
+    texts = [_count_containers(report)]
+    if running:
+        texts += (_describe_refusal(report), _describe_scope(report, running), *_list_next_steps(report, running))
     for text in filter(None, texts):
         yield [(Need.ANSWER, [Line(Text(one_line(text)), 2, 2, keeps_code=True)])]
 
@@ -61,6 +60,19 @@ def propose_context(report: Report, table: Readiness) -> Part:
     return [] if list_unread_clusters(report) else [(Need.SETUP, [line])]
 
 
+def _count_containers(report: Report) -> str:
+    if not report.containers_running:
+        return ""
+    is_untraced = any(each.state == "not_traced" for each in report.containers_running)
+    hint = " (add --registry)" if is_untraced and _lacks_registry(report) else ""
+    return f"Containers: {count_states(report.containers_running)}{hint}"
+
+
+def _lacks_registry(report: Report) -> bool:
+    missing = (names for control in report.controls.values() for names in (control.missing or {}).values())
+    return any("sources.registry" in names for names in missing)
+
+
 def _describe_refusal(report: Report) -> str:
     topics = (gap.topic for gap in report.gaps if gap.kind == "workload" and gap.topic)
     is_refused = any(is_about_role(topic.part_of or "") for topic in topics)
@@ -77,8 +89,7 @@ def _describe_scope(report: Report, running: RunningScope) -> str:
 
 
 def _list_next_steps(report: Report, running: RunningScope) -> Iterator[str]:
-    missing = (names for control in report.controls.values() for names in (control.missing or {}).values())
-    if running.registries and any("sources.registry" in names for names in missing):
+    if running.registries and _lacks_registry(report):
         options = _join_options("--registry", running.registries[:_MOST_REGISTRIES])
         yield f"Signatures were not verified. To read the registry, add `{options}`."
     if running.contexts and not view.configuration_path(report):

@@ -10,6 +10,7 @@ from auditor.model.assessment import CorrectionKind, DeployedState
 from auditor.model.control import SEVERITIES, Aspect
 from auditor.model.run import Timing
 from auditor.reports.common import readiness
+from auditor.reports.common.readiness import containers
 from auditor.reports.common.readiness import layout as readiness_layout
 from auditor.runs.assessment import company, findings, rule_text
 from auditor.runs.assessment.access.columns import TABLES
@@ -211,7 +212,7 @@ _WHY = Column(
 )
 _QUESTION = Column("Question", 44, "ID of the question.")
 _QUESTION_TEXT = Column("Text", 70, "What is unknown or assumed.")
-READINESS = "Readiness"
+READINESS, CONTAINERS = "Readiness", "Containers"
 OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
     CONFIRMATIONS: (
         _QUESTION,
@@ -258,6 +259,28 @@ OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
         Column("Run at", 20, "Time of this run.", "time"),
     ),
     UPKEEP: (*DEVIATIONS, _WHY),
+    CONTAINERS: (
+        Column("Workload", 30, "Kind and name of a production workload."),
+        Column("Container", 20, "Name of the container or image volume."),
+        Column("State", 16, "Whether it runs as it was reviewed.", tuple(containers.STATES.values())),
+        Column("Reason", 50, "Why it has this state."),
+        Column("Cluster", 16, "Name of the cluster."),
+        Column("Namespace", 16, "Namespace of the workload."),
+        Column("Role", 10, "Type of the container.", ("container", "init", "ephemeral", "volume")),
+        Column("Pods", 8, "Number of Pods that run it.", "number"),
+        Column("Image", 44, "Image reference in the Pod."),
+        Column("Digest", 44, "The digest that runs."),
+        Column("Services", 30, "Services that have the workload, one in each line."),
+        Column("Repository", 24, "Repository of the commit."),
+        Column(
+            "Commit", 42, "The commit from which the image was built, or else the one that added it to the manifests."
+        ),
+        Column("Pull request", 12, "Number of the pull request that merged the commit.", "number"),
+        Column("Approvers", 24, "People who approved the commit and did not contribute to it, one in each line."),
+        Column("Location", 44, "File and line of the image in Git."),
+        Column("Run", 9, "Last run of the period. The table shows only this run.", "number"),
+        Column("Run at", 20, "Time of this run.", "time"),
+    ),
 }
 """Sheets that exist only if they have rows. They are the last ones."""
 OPTIONAL_PATHS = {name: f"tables/{name.lower().replace(' ', '-')}.csv" for name in OPTIONAL_SHEETS}

@@ -1,6 +1,8 @@
-"""The table of services of the last run, for the page and the workbook."""
+"""The services and containers of the last run, for the page and the workbook."""
 
 from collections.abc import Iterator, Mapping
+
+from msgspec.structs import replace
 
 from auditor.compare.facts import rename_id
 from auditor.compare.marks import rename_row
@@ -9,6 +11,7 @@ from auditor.model.history import Seen
 from auditor.model.report import Report
 from auditor.reports.common import readiness, services
 from auditor.reports.common.baseline import mark_existing
+from auditor.reports.common.readiness import containers
 from auditor.reports.common.readiness import layout as readiness_layout
 from auditor.reports.common.words import one_line
 
@@ -22,6 +25,10 @@ def find_readiness(report: Report, run: Seen, names: Mapping[str, str]) -> RunRe
         run=run,
         table=report.readiness.with_rows(lambda row: rename_row(row, names)),
         people={rename_id(name, names): number for name, number in people.items()},
+        containers=[
+            replace(row, services=[rename_id(name, names) for name in row.services])
+            for row in report.containers_running or ()
+        ],
     )
 
 
@@ -41,3 +48,16 @@ def sheet_rows(assessment: Assessment) -> Iterator[list[str | int]]:
         reasons = (one_line(f"{readiness.describe_cell(cell)} {cell.next_step}".strip()) for cell in cells)
         marks = (readiness.MEANINGS[mark] for mark in line.row.marks)
         yield [one_line(line.row.name), line.verdict, line.people, *marks, *reasons, run.run, run.as_of]
+
+
+def container_rows(assessment: Assessment) -> Iterator[list[str | int]]:
+    """Yield the rows of the inventory of running containers."""
+    if assessment.readiness is None:
+        return
+    run = assessment.readiness.run
+    for row in assessment.readiness.containers:
+        state = (row.workload, row.container, containers.STATES[row.state], row.reason, row.cluster, row.namespace)
+        owners, approvers = ("\n".join(map(one_line, names)) for names in (row.services, row.approvers))
+        image = (row.role, row.pods, one_line(row.image), one_line(row.digest), owners)
+        review = (one_line(row.repository), row.commit, row.pull_request or "", approvers, one_line(row.location))
+        yield [*map(one_line, state), *image, *review, run.run, run.as_of]

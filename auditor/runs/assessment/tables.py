@@ -143,6 +143,7 @@ def optional_tables(assessment: Assessment, *, each_resource: bool) -> dict[str,
         columns.OBSERVATIONS: list(finding_rows(assessment, each_resource=each_resource, section="observations")),
         columns.READINESS: list(readiness.sheet_rows(assessment)),
         columns.UPKEEP: list(finding_rows(assessment, each_resource=each_resource, section="upkeep")),
+        columns.CONTAINERS: list(readiness.container_rows(assessment)),
     }
     return {name: rows for name, rows in tables.items() if rows}
 

@@ -21,7 +21,7 @@ from auditor.runs.trace.image_page import CLUSTER_HINT, format_location, trace_i
 from auditor.runs.trace.page import Page, Section, Statement, unknown
 from auditor.runs.trace.workloads import find_cluster
 
-_ROLES = {"container": "", "init": " (init container)", "ephemeral": " (ephemeral container)"}
+_ROLES = {"container": "", "init": " (init container)", "ephemeral": " (ephemeral container)", "volume": ""}
 _STRATEGIES = {
     "canary": "in steps (canary)",
     "blue-green": "all at once, after a test of the new Pods (blue-green)",
@@ -144,7 +144,7 @@ class _WorkloadTrace(Struct, frozen=True):
         for digest in container.running:
             yield Statement(
                 text=f"{container.name} {'ran' if container.role == 'init' else 'runs'} {digest}",
-                state="pass" if digest == container.digest else "",
+                state="pass" if digest == container.digest and not container.only_in_pods else "",
             )
         if len(container.by_tag) > 1:
             yield Statement(
@@ -162,7 +162,7 @@ class _WorkloadTrace(Struct, frozen=True):
 
     def _compare_manifest(self, container: WorkloadContainer) -> Iterator[Statement]:
         """Yield how the container differs from its manifest."""
-        if self.live is None or self.manifest is None or container.role == "ephemeral":
+        if self.live is None or self.manifest is None or container.role in {"ephemeral", "volume"}:
             return
         declared = next((candidate for candidate in self.manifest.containers if candidate.name == container.name), None)
         if declared is None:

@@ -9,8 +9,9 @@
 #     remove. It also skips the differences that a pending release or a rollback explains.
 #   - For Argo CD and Flux, it compares the whole `spec` of each production delivery and source, except
 #     defaults, intervals, timeouts and retries. For possible secrets, a finding names only the keys.
-#   - It also reports a workload that is missing, or that runs another image than its delivery pins.
 #   - A workload that has left Git is a finding if Argo CD or Flux does not delete it.
+#   - It also reports a workload that is missing. `audit.containers_accounted` reports one that has another
+#     image than its delivery sets.
 #   - If the files define deliveries of a cluster, a production delivery that is in no file is a finding. The
 #     root that applies these files is a note. Other objects that exist only in the cluster are skipped.
 # custom:
@@ -81,15 +82,8 @@ _address(found) := concat("", [" ", found.address]) if is_string(found.address)
 
 else := ""
 
-_sync_commands := {
-	"Application": "argocd app sync NAME",
-	"HelmRelease": "flux reconcile helmrelease NAME -n SPACE --force",
-	"Kustomization": "flux reconcile kustomization NAME -n SPACE",
-}
-
 _fix(found) := {"fix": fix} if {
-	[kind, namespace, name] := split(found.applied_by, "/")
-	command := replace(replace(_sync_commands[kind], "NAME", name), "SPACE", namespace)
+	command := data.lib.delivery_commands.sync(found.applied_by)
 	fix := sprintf("Run `%v`, or change the file with a pull request.", [command])
 } else := {"fix": fix} if {
 	is_array(found.workloads)

@@ -11,6 +11,7 @@ from tests.helpers.repositories import git
 CONTEXT = ("--context", "prod-us")
 REMOTE = "https://github.com/my-org/platform"
 MATCHES, MERGED, IN_SYNC = "audit.cluster_matches_files", "duties.synced_commit_merged", "audit.deliveries_in_sync"
+ACCOUNTED = "audit.containers_accounted"
 PAY = "default/deliveries/Application/pay"
 OTHER_DIGEST = "@sha256:" + "6b" * 32
 RBAC = "rbac.authorization.k8s.io"

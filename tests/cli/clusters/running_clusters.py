@@ -13,6 +13,8 @@ from tests import answering
 from tests.collectors.kubernetes.api_server import BASE, server_of, serving_objects
 
 DIGEST = "@sha256:" + "5a" * 32
+IMAGE_ID = "@sha256:" + "9d" * 32
+"""The digest that the container runtime reports."""
 SIGNS = {"pass": "✓", "fail": "✕", "unknown": "?", "partial": "!"}
 COLUMNS = ("signatures", "digests", "migrations", "rollouts", "attestations")
 
@@ -45,6 +47,38 @@ def deployment(place, image):
         "metadata": {"name": name, "namespace": space},
         "spec": {"replicas": 1, "selector": {"matchLabels": {"app": name}}, "template": template},
     }
+
+
+def owned(kind, name, owner):
+    """Return a ReplicaSet, Job or Pod that has the template of its owner."""
+    template = copy.deepcopy(owner["spec"].get("jobTemplate", owner)["spec"]["template"])
+    reference = {"apiVersion": owner["apiVersion"], "kind": owner["kind"], "name": owner["metadata"]["name"]}
+    owners = [reference | {"controller": True}]
+    return {
+        "apiVersion": {"ReplicaSet": "apps/v1", "Job": "batch/v1", "Pod": "v1"}[kind],
+        "kind": kind,
+        "metadata": {"name": name, "namespace": owner["metadata"]["namespace"], "ownerReferences": owners},
+        "spec": template["spec"] if kind == "Pod" else {"template": template},
+    }
+
+
+def start(pod, state="running", **spec):
+    """Return a Pod whose containers have a state. `spec`: what differs from its template."""
+    pod["spec"] |= spec
+    pod["status"] = {
+        f"{key[:-1]}Statuses": [
+            {"name": each["name"], "state": {state: {}}, "imageID": f"runtime{IMAGE_ID}"} for each in containers
+        ]
+        for key, containers in pod["spec"].items()
+        if key.lower().endswith("containers")
+    }
+    return pod
+
+
+def revision(workload, name="a", **pod):
+    """Return a ReplicaSet with the current template of a workload, and its Pod."""
+    replica_set = owned("ReplicaSet", f"{workload['metadata']['name']}-{name}", workload)
+    return [replica_set, start(owned("Pod", f"{replica_set['metadata']['name']}-x7k2p", replica_set), **pod)]
 
 
 def running(**images):

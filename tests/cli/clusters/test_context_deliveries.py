@@ -8,6 +8,7 @@ import pytest
 import yaml
 
 from tests.cli.clusters.delivered_company import (
+    ACCOUNTED,
     CONTEXT,
     IN_SYNC,
     MATCHES,
@@ -49,7 +50,7 @@ def audit(auditor, clusters, company):
 
 
 def results(report, status="fail"):
-    return {each for each in subjects(report, status) if each[0] in (MATCHES, MERGED, IN_SYNC)}
+    return {each for each in subjects(report, status) if each[0] in (MATCHES, MERGED, IN_SYNC, ACCOUNTED)}
 
 
 def notes(report):
@@ -131,7 +132,7 @@ def test_another_image_than_git_names_is_one_finding(audit, company, written):
     company.sync(company.pay, company.workloads["pay"])
     company.run(f"ghcr.io/my-org/pay:2.0{OTHER_DIGEST}")
     company.pay["status"]["sync"]["status"] = company.pay["status"]["resources"][0]["status"] = "OutOfSync"
-    assert results(audit()) == {(MATCHES, "default/prod/Deployment/pay")}
+    assert results(audit()) == {(ACCOUNTED, "default/prod/Deployment/pay")}
 
 
 def test_a_merged_digest_that_waits_for_a_sync_is_a_note(audit, company):
@@ -145,7 +146,7 @@ def test_a_merged_digest_that_waits_for_a_sync_is_a_note(audit, company):
 def test_an_unrelated_commit_hides_no_edit(audit, company):
     company.run(f"ghcr.io/my-org/pay{OTHER_DIGEST}")
     company.pay["status"]["sync"] = {"status": "OutOfSync", "revision": company.commit()}
-    assert results(audit()) == {(MATCHES, "default/prod/Deployment/pay")}
+    assert results(audit()) == {(ACCOUNTED, "default/prod/Deployment/pay")}
 
 
 def test_new_inline_values_that_wait_for_a_sync_are_no_edit(audit, company):
@@ -313,7 +314,7 @@ def test_a_synced_status_hides_no_other_digest(audit, company, change):
     status["history"][0] |= {"source": {"repoURL": REMOTE, "path": "pay"}} if change == "source" else {}
     status |= {"operationState": {"phase": "Failed"}} if change == "failed" else {}
     report = audit()
-    assert results(report) == {(MATCHES, "default/prod/Deployment/pay")}
+    assert results(report) == {(ACCOUNTED, "default/prod/Deployment/pay")}
     assert (marks(report)["platform:pay"][0], marks(report)["platform:ledger"][0]) == ("✕", "?")
 
 
@@ -351,14 +352,11 @@ def write_tag(company):
     company.sync(company.pay, company.workloads["pay"])
 
 
-@pytest.mark.parametrize(
-    ("image", "differs"),
-    [("docker.io/someone/miner:1.0", True), ("docker.io/someone/pay:9", True), ("mirror.example/org/pay:1.0", False)],
-)
-def test_an_image_with_another_name_is_a_finding_unless_it_is_mirrored(audit, company, image, differs):
+@pytest.mark.parametrize("image", ["docker.io/someone/miner:1.0", "docker.io/someone/pay:1.0"])
+def test_an_image_with_another_name_is_a_finding(audit, company, image):
     write_tag(company)
     company.run(image)
-    assert results(audit()) == ({(MATCHES, "default/prod/Deployment/pay")} if differs else set())
+    assert results(audit()) == {(ACCOUNTED, "default/prod/Deployment/pay")}
 
 
 def test_the_fix_of_an_edited_workload_syncs_its_delivery(audit, company):
@@ -372,14 +370,14 @@ def test_an_unfinished_sync_of_the_same_commit_hides_no_edit(audit, company, pha
     company.run(f"ghcr.io/my-org/pay{OTHER_DIGEST}")
     operation = {"phase": phase, "operation": {"sync": {}}, "syncResult": {"revision": company.first}}
     company.pay["status"] |= {"operationState": operation, "sync": {"status": "OutOfSync", "revision": company.first}}
-    assert (MATCHES, "default/prod/Deployment/pay") in results(audit())
+    assert (ACCOUNTED, "default/prod/Deployment/pay") in results(audit())
 
 
 def test_a_pending_release_hides_no_digest_that_is_in_no_commit(audit, company):
     save(company.folder / "pay/app.yaml", deployment("prod/pay", f"ghcr.io/my-org/pay{OTHER_DIGEST}"))
     company.pay["status"]["sync"] = {"status": "OutOfSync", "revision": company.commit()}
     company.run("ghcr.io/my-org/pay@sha256:" + "77" * 32)
-    assert results(audit()) == {(MATCHES, "default/prod/Deployment/pay")}
+    assert results(audit()) == {(ACCOUNTED, "default/prod/Deployment/pay")}
 
 
 def test_the_changes_of_a_feature_branch_are_a_note(audit, company):

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from auditor.reports.common.problems import list_problems
 from tests import auditing
-from tests.cli.clusters.delivered_company import CONTEXT, MATCHES, OTHER_DIGEST, Company, grant
+from tests.cli.clusters.delivered_company import ACCOUNTED, CONTEXT, MATCHES, OTHER_DIGEST, Company, grant
 from tests.cli.clusters.running_clusters import (
     clusters,  # noqa: F401 (fixture)
     report_of,
@@ -50,9 +50,9 @@ def test_an_unmerged_commit_is_first_and_marked_for_its_service(run, company):
     git(company.folder, "checkout", "-q", "main")
     company.pay["status"]["history"] = [{"revision": commit}]
     assert "Already in production explain 1 1 Production runs manifests that were not merged" in run("audit")
-    sentence = f"Argo CD synced commit {commit[:7]}, which is not on"
-    assert re.search(rf"✕ {sentence} [^✕?]* Next: auditor explain [^✕?]*1 ", run("explain", "pay"))
-    assert "✕ Argo CD" not in run("explain", "ledger")
+    sentence = rf"[^✕?]*{commit[:7]}"
+    assert re.search(rf"✕ {sentence}[^✕?]* Next: auditor explain [^✕?]*1 ", run("explain", "pay"))
+    assert not re.search(f"✕ {sentence}", run("explain", "ledger"))
     assert re.search(
         rf'class="runs st fail" href="#[^"]+"><span[^>]*>✕</span> {sentence}', run("audit", "--format=html")
     )
@@ -77,12 +77,10 @@ def test_a_service_lists_the_differences_of_its_workloads(run, problems, company
         del company.workloads["pay"]
     else:
         company.run(f"ghcr.io/my-org/pay{OTHER_DIGEST}")
-    (problem,) = problems(MATCHES)
-    text = "is missing from the cluster" if is_deleted else "differs from its manifest"
-    assert re.search(
-        rf"✕ Deployment `pay` {text}.*? Next: auditor explain \D*{problem['number']} ", run("explain", "pay")
-    )
-    assert "✕ Deployment" not in run("explain", "ledger")
+    (problem,) = problems(MATCHES if is_deleted else ACCOUNTED)
+    text = "Deployment `pay` is missing from the cluster" if is_deleted else "Container `pay` of Deployment `pay`"
+    assert re.search(rf"✕ {text}.*? Next: auditor explain \D*{problem['number']} ", run("explain", "pay"))
+    assert "Deployment `pay`" not in run("explain", "ledger")
 
 
 def test_a_changed_delivery_is_one_problem_that_names_the_field(run, problems, company):

@@ -155,7 +155,7 @@ def test_what_pods_run_is_told_of_the_workload_that_made_them(tmp_path):
     states = [{"running": {}}, {"running": {}}, {"terminated": {}}]
     named = [
         "ghcr.io/my-org/my-app@sha256:4c9a75cca717efb68c856f26ba8250737f44e6980d33193c94fa0b8e9cd7618c",
-        "x:v0",
+        "ghcr.io/my-org/my-app:v0",
         "",
     ]
     pods = [
@@ -180,11 +180,12 @@ def test_what_pods_run_is_told_of_the_workload_that_made_them(tmp_path):
     (folder / answering.NAME).write_bytes(msgspec.yaml.encode(ANSWERS | asked))
     evidence = auditing.collect(folder)
     assert not [identity for identity in evidence.live.workload if "/Pod/" in identity]
-    [container] = evidence.live.workload["default/prod/Rollout/app"].containers
-    assert container.running == digests[:2]
+    containers = evidence.live.workload["default/prod/Rollout/app"].containers
+    pinned = named[0].partition("@")[2]
+    assert [each.running for each in containers] == [[pinned], [digests[1]]]
     named = production_images(evidence.live.workload.items(), {}, {}, [], evidence.scope)
     assert [digest.reference for digest in named if digest.observed] == [
-        f"ghcr.io/my-org/my-app@{digest}" for digest in digests[:2]
+        f"ghcr.io/my-org/my-app@{digest}" for digest in (pinned, digests[1])
     ]
 
 
@@ -206,9 +207,9 @@ def test_init_and_ephemeral_containers_run_too(serve):
     _, listed = page()
     _, asking = serve(lambda _: (200, listed | {"items": [pod("a", **made) | {"spec": spec, "status": status}]}))
     [found] = asking.read_pages("/api/v1/pods")
-    runs = {f"{kind}-a": {f"{kind}:v1": [f"sha256:{kind}"]} for kind in kinds}
-    assert found.value["running"] == {"prod/Job/app": runs}
-    assert found.value["attached"] == {"prod/Job/app": [{"name": "ephemeral-a", "image": "ephemeral:v1"}]}
+    assert [(each["owner"], each["role"], each["image"], each["digest"]) for each in found.value["running"]] == [
+        ("prod/Job/app", kind or "container", f"{kind}:v1", f"sha256:{kind}") for kind in kinds
+    ]
 
 
 def test_a_deployment_that_lends_its_template_has_what_the_rollout_runs(tmp_path):
@@ -216,10 +217,11 @@ def test_a_deployment_that_lends_its_template_has_what_the_rollout_runs(tmp_path
     folder = auditing.lay(BASE, auditing.FIXTURES / "traps/kubernetes/R13-live-scaled-down", tmp_path / "tree")
     answers = msgspec.yaml.decode((folder / answering.NAME).read_bytes())
     owner = {"ownerReferences": [{"kind": "Rollout", "name": "app", "controller": True}]}
+    spec = {"containers": [{"name": "app", "image": "ghcr.io/my-org/my-app:v0"}]}
     runs = {"containerStatuses": [{"name": "app", "state": {"running": {}}, "imageID": "x@sha256:0"}]}
-    answers[f"GET kubernetes://default{PODS}"]["items"] = [pod("app-1", **owner) | {"status": runs}]
+    answers[f"GET kubernetes://default{PODS}"]["items"] = [pod("app-1", **owner) | {"spec": spec, "status": runs}]
     (folder / answering.NAME).write_bytes(msgspec.yaml.encode(answers))
-    [container] = auditing.collect(folder).live.workload["default/prod/Deployment/app"].containers
+    container = auditing.collect(folder).live.workload["default/prod/Deployment/app"].containers[-1]
     assert container.running == ["sha256:0"]
 
 

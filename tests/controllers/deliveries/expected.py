@@ -3,10 +3,11 @@
 from typing import Any, NamedTuple
 
 FILES, MERGED, IN_SYNC = "audit.cluster_matches_files", "duties.synced_commit_merged", "audit.deliveries_in_sync"
+CONTAINERS = "audit.containers_accounted"
 PASS, FAIL, UNKNOWN = "pass", "fail", "unknown"
 NO_RESULT = ""
 """A release is pending, the commit is only a claim, or another control reports the cause. `Synced` and `Ready` alone never pass."""
-_APPLICATION, _WORKLOAD = "deliveries/Application/shop", "prod/Deployment/shop"
+_APPLICATION = "deliveries/Application/shop"
 
 
 class Expected(NamedTuple):
@@ -19,10 +20,12 @@ class Expected(NamedTuple):
     kind: str = "Application"
     is_path: bool = False
     """Whether it proves that one person can change production."""
+    runs_other: bool = False
+    """Whether the container of the workload differs from Git, which is one finding of CONTAINERS."""
 
 
 _CLEAN, _PENDING = Expected(PASS, PASS), Expected(PASS, NO_RESULT)
-_UNMERGED = Expected(FAIL, NO_RESULT, is_path=True)
+_UNMERGED = Expected(FAIL, NO_RESULT, is_path=True, runs_other=True)
 EXPECTED = {
     "unrelated-commit": _CLEAN,
     "dry-run": _CLEAN,
@@ -42,29 +45,29 @@ EXPECTED = {
     "other-revision": _UNMERGED,
     "partial-sync": _UNMERGED,
     "spoke-other-revision": _UNMERGED,
-    "target-revision": Expected(FAIL, NO_RESULT, _APPLICATION, is_path=True),
-    "app-of-apps-edited": Expected(FAIL, NO_RESULT, _APPLICATION, is_path=True),
-    "image-override": Expected(PASS, PASS, _APPLICATION, is_path=True),
+    "target-revision": Expected(FAIL, NO_RESULT, _APPLICATION, is_path=True, runs_other=True),
+    "app-of-apps-edited": Expected(FAIL, NO_RESULT, _APPLICATION, is_path=True, runs_other=True),
+    "image-override": Expected(PASS, PASS, _APPLICATION, is_path=True, runs_other=True),
     "helm-inline": Expected(PASS, PASS, _APPLICATION, is_path=True),
     "in-no-file": Expected(PASS, PASS, _APPLICATION),
-    "edited-image": Expected(PASS, NO_RESULT, _WORKLOAD, is_path=True),
+    "edited-image": Expected(PASS, NO_RESULT, is_path=True, runs_other=True),
     "edited-replicas": Expected(PASS, FAIL),
-    "not-reconciled": Expected(PASS, FAIL, _WORKLOAD, is_path=True),
+    "not-reconciled": Expected(PASS, FAIL, is_path=True, runs_other=True),
     "unreadable": Expected(UNKNOWN, UNKNOWN),
     "flux-kustomization": Expected(PASS, PASS, kind="Kustomization"),
     "flux-kustomization-branch": Expected(
-        FAIL, NO_RESULT, "deliveries/GitRepository/shop", "Kustomization", is_path=True
+        FAIL, NO_RESULT, "deliveries/GitRepository/shop", "Kustomization", is_path=True, runs_other=True
     ),
-    "flux-suspended": Expected(PASS, FAIL, _WORKLOAD, "Kustomization", is_path=True),
+    "flux-suspended": Expected(PASS, FAIL, kind="Kustomization", is_path=True, runs_other=True),
     "flux-unreadable": Expected(UNKNOWN, UNKNOWN, kind="Kustomization"),
     "flux-release": Expected(NO_RESULT, NO_RESULT, kind="HelmRelease"),
     "flux-release-inline": Expected(NO_RESULT, NO_RESULT, "deliveries/HelmRelease/shop", "HelmRelease", is_path=True),
-    "flux-release-drift": Expected(NO_RESULT, NO_RESULT, _WORKLOAD, "HelmRelease", is_path=True),
+    "flux-release-drift": Expected(NO_RESULT, NO_RESULT, kind="HelmRelease", is_path=True, runs_other=True),
 }
 
 
 def check_results(report: dict[str, Any], expected: Expected) -> None:
-    """Assert the results of the three controls, and the mark for people."""
+    """Assert the results of the four controls, and the mark for people."""
     found: dict[str, dict[str, str]] = {FILES: {}, MERGED: {}, IN_SYNC: {}}
     for each in report["results"]:
         if each["control"] in found and each["status"] != "not_applicable":
@@ -77,5 +80,7 @@ def check_results(report: dict[str, Any], expected: Expected) -> None:
         assert [name for name, status in found[FILES].items() if status == FAIL] == [expected.differs], found
     else:
         assert set(found[FILES].values()) == {PASS}, found
+    containers = [it for each in report["results"] if each["control"] == CONTAINERS for it in each["findings"]]
+    assert len(containers) == expected.runs_other, containers
     marks = {row["people"] for row in report["readiness"]["services"]}
     assert (FAIL in marks) == expected.is_path, marks

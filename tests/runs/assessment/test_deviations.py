@@ -123,6 +123,7 @@ def test_tables_match_their_schema(twice):
         "tables/upkeep.csv",
         "tables/confirmations.csv",
         "tables/readiness.csv",
+        "tables/containers.csv",
     }
     for path in paths:
         table = schema["properties"].get(path, schema["properties"]["csv/CONTROL.csv"])

@@ -45,9 +45,9 @@ def test_running_images():
     """Each running digest has the sections of an image, even if no manifest refers to it anymore."""
     page = sections(evidence("G11"))
     assert page["Workload"][1] == ("", "The Rollout app updates it in steps (canary)")
-    assert [state for state, text in page["Containers"] if text.startswith("app runs")] == ["", "pass"]
-    assert page["Containers"][-1] == ("pass", "Its manifest specifies the same image")
-    assert [state for state, _ in page["Signatures"]] == ["fail", "pass"]
+    assert [state for state, text in page["Containers"] if text.startswith("app runs")] == ["pass", ""]
+    assert ("pass", "Its manifest specifies the same image") in page["Containers"]
+    assert [state for state, _ in page["Signatures"]] == ["pass", "fail"]
     assert ("", f"commit {'c' * 40}") in page["Built from"]
 
 
@@ -74,11 +74,9 @@ def test_manifest_and_cluster():
 
 def test_third_party_images():
     """They are listed on one line, without details."""
-    page = sections(evidence("digest-live-release"))
-    assert [text for _, text in page["Containers"] if "busybox" in text or "debugger" in text] == [
-        "debugger-4xk2p (ephemeral container): busybox:1.37"
-    ]
-    assert not any("busybox" in text for _, text in page["Image"])
+    page = sections(evidence("drift-pod"))
+    assert [text for _, text in page["Containers"] if "someone" in text] == ["app: docker.io/someone/my-app:1"]
+    assert not any("someone" in text for _, text in page["Image"])
 
 
 def test_what_updates_the_workload():

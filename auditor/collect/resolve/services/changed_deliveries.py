@@ -1,4 +1,4 @@
-"""Find the deliveries with which one person has given production content that was not reviewed."""
+"""Find the deliveries and containers with which one person has given production content that was not reviewed."""
 
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
@@ -9,6 +9,7 @@ from auditor.analysis.readiness.footprint import name_image
 from auditor.collect.resolve.services.accounts import CLUSTER, Accounts
 from auditor.collect.resolve.services.audit import Audit
 from auditor.evidence.compressed import with_entries
+from auditor.model.facts.containers import ACCOUNTED
 from auditor.model.facts.kubernetes import Applied
 from auditor.model.ids import container_of, repository_of
 from auditor.model.place import At
@@ -47,8 +48,10 @@ def list_changed_deliveries(audit: Audit, accounts: Accounts) -> Mapping[str, li
 
 
 def _list_changes(audit: Audit) -> Iterator[_Change]:
+    changed: set[str] = set()
     for identity, fact in audit.live["applied"].items():
         if fact.skips_review:
+            changed.update(fact.workloads or ())
             label = f"{fact.kind} `{fact.name}`"
             yield _Change(identity, label, fact.workloads or [], fact.at, _restore(label, fact))
     for identity, sync in audit.live["delivery_sync"].items():
@@ -59,6 +62,14 @@ def _list_changes(audit: Audit) -> Iterator[_Change]:
             text = f"Restore {label} from Git: it applied {content}."
             fix = Fix(control="duties.synced_commit_merged", text=text, at=(unmerged or sync).at)
             yield _Change(identity, label, sync.workloads, sync.at, fix)
+            changed.update(sync.workloads)
+    for identity, running in audit.live["running_containers"].items():
+        container = next((each for each in running.containers if each.state == "differs"), None)
+        if container and identity not in changed:
+            label = f"{running.kind} `{running.name}`"
+            text = f"Restore container `{container.name}` of {label}. {container.reason}"
+            fix = Fix(control=ACCOUNTED, text=text, at=container.at)
+            yield _Change(identity, label, [identity], container.git_at or container.at, fix)
 
 
 def _restore(label: str, fact: Applied) -> Fix:

@@ -61,7 +61,7 @@ class PathFinder:
             audit.live["cluster_access"] or audit.live["cluster_user"] or _has_evidence(audit, "cluster_user")
         )
         self._clusters = cluster_access.Clusters(audit, self.accounts) if has_clusters else None
-        has_deliveries = audit.live["applied"] or audit.live["delivery_sync"]
+        has_deliveries = audit.live["applied"] or audit.live["delivery_sync"] or audit.live["running_containers"]
         self._changed = changed_deliveries.list_changed_deliveries(audit, self.accounts) if has_deliveries else {}
         self._has_gitops = _has_evidence(audit, "deployed_branch")
         self._deployed = self._gitops.deployed if self._has_gitops else {}

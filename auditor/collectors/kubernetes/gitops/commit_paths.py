@@ -2,13 +2,11 @@
 
 import os
 from collections.abc import Iterable
-from functools import reduce
 from pathlib import Path
-from stat import S_ISREG
 
 from auditor.readers.git.commits import FOLDER, Commits
 
-type _Entry = tuple[int, bytes]
+type Entry = tuple[int, bytes]
 """The mode and ID of a file or folder."""
 
 
@@ -17,7 +15,7 @@ class CommitPaths(Commits):
 
     def __init__(self, root: Path) -> None:
         super().__init__(root)
-        self._trees: dict[bytes, dict[bytes, _Entry]] = {}
+        self._trees: dict[bytes, dict[bytes, Entry]] = {}
 
     def is_same(self, first: str, second: str, paths: Iterable[str]) -> bool:
         """Return whether these files and folders have the same content in both commits. Raises Unreadable."""
@@ -31,12 +29,7 @@ class CommitPaths(Commits):
                 return False
         return True
 
-    def read_file(self, commit: str, path: str) -> bytes:
-        """Return the content of a file in a commit, empty if it has no such file. Raises Unreadable."""
-        mode, identity = reduce(self._find, path.split("/"), (FOLDER, self._read_commit(commit).tree))
-        return self.content(identity.decode()) if S_ISREG(mode) else b""
-
-    def _find(self, entry: _Entry, name: str) -> _Entry:
+    def _find(self, entry: Entry, name: str) -> Entry:
         mode, identity = entry
         if mode != FOLDER:  # a submodule or link stands for everything below it
             return entry

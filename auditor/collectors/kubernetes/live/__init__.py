@@ -15,7 +15,7 @@ survey, production, publishers: find the production namespaces and first-party i
 
 webhooks, active_policies: determine whether policies are active.
 
-pods, analysis_runs: images that run, and results of earlier analyses.
+pods, analysis_runs: what the Pods of each workload run, and results of earlier analyses.
 
 roles, deployers, secrets: permissions, accounts that deploy to production, and ages of Secrets.
 

@@ -12,7 +12,7 @@ from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.live import containers, delivery_fields, roles
 from auditor.collectors.kubernetes.live.config_maps import select_settings
 from auditor.collectors.kubernetes.live.field_rules import Rule, fields, keep, keep_without_secrets, select, withhold
-from auditor.collectors.kubernetes.live.pods import owner_of
+from auditor.collectors.kubernetes.live.pods import GENERATION, INSTANTIATE, REVISION_LABELS, owner_of
 from auditor.collectors.kubernetes.policy_kind import PolicyKind
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
 from auditor.collectors.kubernetes.resources import RBAC
@@ -30,7 +30,8 @@ _ANNOTATIONS = (
 )
 _MARKS: Rule = {"labels": keep, "annotations": dict.fromkeys(_ANNOTATIONS, keep)}
 _IDENTITY = fields(
-    "apiVersion kind metadata.name metadata.namespace", {"metadata.ownerReferences": fields("kind name controller")}
+    "apiVersion kind metadata.name metadata.namespace",
+    {"metadata.ownerReferences": fields("apiVersion kind name controller")},
 )
 
 
@@ -41,19 +42,27 @@ def _object(*parts: str | Mapping[str, Rule]) -> dict[str, Rule]:
 
 # Workloads
 
-_POD_SPEC = fields("serviceAccountName serviceAccount", dict.fromkeys(ROLES, containers.select_containers))
+
+def _select_image_volumes(volumes: Any) -> Any:
+    return [select(each, fields("name image.reference")) for each in volumes or () if "image" in each]
+
+
+_VOLUMES = {"volumes": _select_image_volumes}
+_IMAGES = fields(_VOLUMES, dict.fromkeys(ROLES, fields("name image")))
+_POD_SPEC = fields("serviceAccountName serviceAccount", _VOLUMES, dict.fromkeys(ROLES, containers.select_containers))
 _TEMPLATE: Rule = {"metadata": _MARKS, "spec": _POD_SPEC}
 _WORKLOAD = _object("spec.replicas", {"spec.template": _TEMPLATE})
 _DEPLOYMENT = fields(_WORKLOAD, "status.availableReplicas status.observedGeneration")
 _CONTROLLER = fields(
     _DEPLOYMENT,
-    "spec.template.spec.volumes.configMap.name",
+    {"spec.template.spec.volumes": lambda volumes: select(volumes, fields("name image.reference configMap.name"))},
     {"spec.template.spec.containers": containers.select_controller_containers},
 )
 _STATUS = fields("name imageID", {"state.running": {}})
 _STATUSES = {"status.initContainerStatuses status.containerStatuses status.ephemeralContainerStatuses": _STATUS}
 _POD = _object("status.phase", {"spec": _POD_SPEC}, _STATUSES)
-_OWNED_POD = fields(_IDENTITY, {f"spec.{key}": fields("name image") for key in ROLES}, _STATUSES)
+_OWNED_POD = fields(_IDENTITY, {"spec": _IMAGES, "metadata.labels": dict.fromkeys(REVISION_LABELS, keep)}, _STATUSES)
+_REVISION = fields(_IDENTITY, {"spec.template.spec": _IMAGES, "metadata.annotations": {INSTANTIATE: keep}})
 
 
 def _select_deployment(item: Any) -> Any:
@@ -63,9 +72,9 @@ def _select_deployment(item: Any) -> Any:
     return select(item, _CONTROLLER) if is_controller else kept
 
 
-def _unless_owned(rule: Rule, owned: Rule = _IDENTITY) -> Rule:
+def _unless_owned(kind: str, rule: Rule, owned: Rule = _REVISION) -> Rule:
     """Return a rule that keeps less of an object that a workload created, because the workload is evaluated instead."""
-    return lambda item: select(item, owned if owner_of(item) else rule)
+    return lambda item: select(item, owned if owner_of(kind, item) else rule)
 
 
 # Admission
@@ -159,13 +168,13 @@ _BINDING = fields(_IDENTITY, "roleRef.kind roleRef.name subjects.kind subjects.n
 KEPT_FIELDS: dict[tuple[str, str], Rule] = {
     ("", "Namespace"): _object("metadata.uid"),
     ("", "ConfigMap"): _object({"data": select_settings}),
-    ("", "Pod"): _unless_owned(_POD, _OWNED_POD),
-    ("", "ReplicationController"): _unless_owned(_WORKLOAD),
+    ("", "Pod"): _unless_owned("Pod", _POD, _OWNED_POD),
+    ("", "ReplicationController"): _WORKLOAD,
     ("apps", "Deployment"): _select_deployment,
-    ("apps", "StatefulSet"): _WORKLOAD,
-    ("apps", "DaemonSet"): _WORKLOAD,
-    ("apps", "ReplicaSet"): _unless_owned(_WORKLOAD),
-    ("batch", "Job"): _unless_owned(fields(_WORKLOAD, "status.conditions.type status.conditions.status")),
+    ("apps", "StatefulSet"): fields(_WORKLOAD, "metadata.generation status.observedGeneration status.updateRevision"),
+    ("apps", "DaemonSet"): fields(_WORKLOAD, {"metadata.annotations": {GENERATION: keep}}),
+    ("apps", "ReplicaSet"): _unless_owned("ReplicaSet", _WORKLOAD),
+    ("batch", "Job"): _unless_owned("Job", fields(_WORKLOAD, "status.conditions.type status.conditions.status")),
     ("batch", "CronJob"): _object({"spec.jobTemplate.spec.template": _TEMPLATE}),
     ("coordination.k8s.io", "Lease"): _object(),
     ("autoscaling", "HorizontalPodAutoscaler"): _object("spec.scaleTargetRef spec.minReplicas"),

@@ -5,7 +5,7 @@ from typing import Any
 
 from auditor.collectors.kubernetes.live import analysis_runs, roles, secret_metadata
 from auditor.collectors.kubernetes.live.kept_fields import select_response
-from auditor.collectors.kubernetes.live.pods import digests_by_owner, ephemeral_containers, object_name, owner_of
+from auditor.collectors.kubernetes.live.pods import describe_revision, list_running, object_name, owner_of
 
 
 def select_fields(response: Any) -> Any:
@@ -24,16 +24,14 @@ def select_fields(response: Any) -> Any:
     if kind == analysis_runs.KIND:
         analysis_results = [run for item in items if (run := analysis_runs.select_run_fields(item))]
         return {"kind": kind, "items": [], "analysed": analysis_results, "continue": following}
-    unowned = [item for item in items if not owner_of(item)]
+    unowned = [item for item in items if not owner_of(kind, item)]
+    revisions = (item for item in items if kind != "Pod" and owner_of(kind, item))
     return {
         "apiVersion": value["apiVersion"],
         "kind": value["kind"],
         "items": [roles.select_role_fields(item, kind) for item in unowned] if kind in roles.LISTS else unowned,
-        "made": {object_name(kind, item): maker for item in items if (maker := owner_of(item))}
-        if kind != "Pod"
-        else {},
-        "running": digests_by_owner(items) if kind == "Pod" else {},
-        "attached": ephemeral_containers(items) if kind == "Pod" else {},
+        "made": {object_name(kind, item): describe_revision(kind, item) for item in revisions},
+        "running": list_running(items) if kind == "Pod" else [],
         "cluster": _identity(items) if kind == "Namespace" else "",
         "continue": following,
     }

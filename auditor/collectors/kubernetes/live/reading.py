@@ -3,12 +3,13 @@
 from collections.abc import Iterator
 from contextlib import suppress
 from functools import partial
+from typing import Any
 
 from auditor.analysis.kubernetes.objects import ManifestGap, Manifests, Object, objects
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.rollouts.past_runs import PastRuns
 from auditor.collectors.kubernetes.engines import is_any_controller
-from auditor.collectors.kubernetes.live import analysis_runs, roles
+from auditor.collectors.kubernetes.live import analysis_runs, pods, roles
 from auditor.collectors.kubernetes.live.api import ROLE, Api
 from auditor.collectors.kubernetes.live.delivery_fields import COMPARED
 from auditor.collectors.kubernetes.live.refused_lists import explain_refusals
@@ -21,8 +22,6 @@ from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.yaml import text_of
 
 _HOOKS = "validatingwebhookconfigurations"
-MAX_MAKERS = 3
-"""Maximum number of owners above a Pod: a Deployment creates a ReplicaSet, which creates Pods."""
 _NOTHING_READ = (
     f"{ROLE} If the account is limited to some namespaces, set the namespace of its context, or list them in "
     "`scope.production.namespaces`."
@@ -43,7 +42,7 @@ def read_cluster(api: Api) -> Manifests:
     manifests = Manifests(kube_context=api.kube_context)
     webhooks_at: At | None = None
     settings: tuple[Resource, str] | None = None
-    makers: dict[str, str] = {}
+    made: dict[str, dict[str, Any]] = {}
     running: list[ResponseDocument] = []
     refused: dict[Resource, list[str]] = {}
     for resource, path in api.lists():
@@ -62,12 +61,11 @@ def read_cluster(api: Api) -> Manifests:
             webhooks_at = At(source=pages[0].source) if pages and resource.plural == _HOOKS else webhooks_at
             for page in pages:
                 check_not_read_before(api, page.value["cluster"])
-                makers |= page.value["made"]
+                made |= page.value["made"]
                 running += [page] if page.value["running"] else []
     if roles.depends_on_release(manifests.rights):
         manifests.kubernetes_release = api.release()
-    for page in running:
-        _assign_images(page, makers, manifests)
+    pods.assign_pods(api.name, running, made, manifests)
     if settings is not None:  # the controllers can use other names
         for name in sorted({*SETTINGS, *_settings_names(manifests.objects)}):
             list(_read_list(api, *settings, manifests, refused, name))
@@ -100,27 +98,6 @@ def _past_analyses(api: Api, resource: Resource, path: str, refused: dict[Resour
 
 def _unread_analyses(error: RequestError) -> PastRuns:
     return PastRuns(unread=f"cannot read past AnalysisRuns: {error.reason}", hint=error.hint)
-
-
-def _assign_images(page: ResponseDocument, makers: dict[str, str], manifests: Manifests) -> None:
-    """Assign the images of Pods to the topmost owner."""
-
-    def find_top_owner(owner: str) -> str:
-        for _ in range(MAX_MAKERS):
-            owner = makers.get(owner, owner)
-        return owner
-
-    for pod_owner, containers in page.value["running"].items():
-        owner_containers = manifests.running_images.setdefault(find_top_owner(pod_owner), {})
-        for name, images in containers.items():
-            for image, digests in images.items():
-                owner_containers.setdefault(name, {}).setdefault(image, set()).update(digests)
-    for pod_owner, added in page.value["attached"].items():
-        for number, container in enumerate(added):
-            at = page.at("attached", pod_owner, number, "image")
-            manifests.ephemeral_containers.setdefault(find_top_owner(pod_owner), {}).setdefault(
-                (container["name"], container["image"]), at
-            )
 
 
 def _read_list(

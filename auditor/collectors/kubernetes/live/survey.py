@@ -56,7 +56,7 @@ def survey(config: Config, context: CollectContext) -> Survey | None:
     images: dict[str, list[str]] = defaultdict(list)
     for item in workloads(manifests, identities, lambda _: False):
         if isinstance(item, tuple) and not item[1].ended:
-            images[item[1].namespace] += [container.image for container in item[1].containers]
+            images[item[1].namespace] += [each.image for each in item[1].containers if not each.only_in_pods]
     policies = ProductionPolicies(config.cluster, context, manifests, Engines(manifests, context), identities)
     rules = (item[1] for item in policies.rule_facts() if isinstance(item, tuple) and isinstance(item[1], VerifyRule))
     verified = (pattern for rule in rules for entry in rule.entries for pattern in entry.references or ())

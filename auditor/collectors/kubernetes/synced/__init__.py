@@ -8,4 +8,6 @@ Argo CD often runs in another cluster than its workloads, so `collecting` starts
 4. `argo_status` and `flux_status` read what a delivery has applied, and `commits` finds these commits in Git. `releases`
    decides whether a pending release explains a difference.
 5. `differences` yields how deliveries differ from Git, `contents` how their workloads do, and `editors` who can change them.
+6. `pod_sources` finds where each running container comes from, `git_images` compares it with Git, `image_history` finds
+   it in merged commits, and `containers` yields both results. `collect/clusters/container_states.py` decides the state.
 """

@@ -10,6 +10,7 @@ from auditor.collectors.kubernetes.live.survey import Reading
 from auditor.collectors.kubernetes.synced import unread
 from auditor.collectors.kubernetes.synced.commits import SyncedCommits
 from auditor.collectors.kubernetes.synced.comparison import Matcher
+from auditor.collectors.kubernetes.synced.containers import Containers
 from auditor.collectors.kubernetes.synced.contents import Contents
 from auditor.collectors.kubernetes.synced.differences import Differences
 from auditor.collectors.kubernetes.synced.editors import list_editors
@@ -20,6 +21,7 @@ from auditor.collectors.kubernetes.synced.status import Status
 from auditor.collectors.kubernetes.synced.written import WrittenDeliveries
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
+from auditor.model.facts.containers import RunningContainers
 from auditor.model.facts.kubernetes import Applied
 from auditor.model.gap import Gap
 
@@ -45,9 +47,10 @@ def _list_items(
     clusters = {name: reading.manifests for name, reading in readings.items()}
     running = RunningDeliveries(clusters, others.workloads, context.scope)
     gaps = unread.list_gaps(clusters, running)
-    if not running.all and not gaps:
-        return
-    written = [WrittenDeliveries(each, context) for each in configs]
+    commits = SyncedCommits(others.histories)
+    releases = Releases(clusters, commits, context)
+    has_deliveries = bool(running.all or gaps)
+    written = [WrittenDeliveries(each, context) for each in configs if has_deliveries]
     yield from gaps
     if any(each.objects for each in written):
         yield from map(unread.describe_skipped_comparison, gaps)
@@ -56,14 +59,23 @@ def _list_items(
     yield from production.list_facts(context.root.absolute())
     yield from list_editors(production, clusters, context.scope)
 
-    commits = SyncedCommits(others.histories)
-    releases = Releases(clusters, commits, context)
-    differences, compared = Differences(production, written, releases, commits), dict[str, Applied]()
-    explained = set(releases.list_explained(others.applied, production, differences.list_unapplied_files()))
-    explained.update(_list_overridden(others.applied, production))
-    for identity in explained:
+    containers = list(Containers(running, production, releases, others, context).list_facts(clusters))
+    yield from containers
+    edited = dict(item for item in containers if isinstance(item, tuple) and _differs_from_git(item[1]))
+    manifests = dict(others.applied)
+    for identity in sorted(edited.keys() & manifests.keys()):  # the containers have the finding about their images
+        fact = manifests.pop(identity)
         others.discard_applied(identity)
-    manifests = {identity: fact for identity, fact in others.applied.items() if identity not in explained}
+        if remaining := [each for each in fact.differences if not each.field.endswith(".image")]:
+            manifests[identity] = replace(fact, differences=remaining)
+    if not has_deliveries:
+        yield from ((identity, fact) for identity, fact in manifests.items() if identity in edited)
+        return
+
+    differences, compared = Differences(production, written, releases, commits), dict[str, Applied]()
+    for identity in set(releases.list_explained(manifests, production, differences.list_unapplied_files())):
+        others.discard_applied(identity)
+        del manifests[identity]
 
     contents = Contents(production, releases, clusters, others, context)
     for each in production.objects:
@@ -77,6 +89,8 @@ def _list_items(
     yield from contents.list_updates()
 
     reported = _list_reported(manifests | compared, production)
+    for identity, pods in edited.items():
+        reported.setdefault(Listed(pods.kind, pods.namespace, pods.name), set()).add(identity.partition("/")[0])
     deliveries = [each for each in production.objects if each.deploys]
     for each in deliveries:
         status = releases.get_status(each)
@@ -86,12 +100,8 @@ def _list_items(
     yield from releases.list_notes(deliveries)
 
 
-def _list_overridden(compared: Mapping[str, Applied], production: Production) -> Iterator[str]:
-    """Yield the IDs of the workloads that differ only in images, if their changed delivery can be the cause."""
-    for identity in (name for it in production.objects if production.has_other_content(it) for name in it.workloads):
-        fact = compared.get(identity)
-        if fact is not None and fact.differences and all(each.field.endswith(".image") for each in fact.differences):
-            yield identity
+def _differs_from_git(fact: RunningContainers) -> bool:
+    return any(each.in_git in {"other", "removed"} and each.source == "template" for each in fact.containers)
 
 
 def _list_reported(compared: Mapping[str, Applied], production: Production) -> dict[Listed, set[str]]:

@@ -17,7 +17,7 @@ from auditor.collectors.kubernetes.synced.running import Running
 from auditor.collectors.kubernetes.synced.status import Status
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
-from auditor.model.facts.kubernetes import Applied, WorkloadContainer
+from auditor.model.facts.kubernetes import Applied
 from auditor.readers.text.files import Unreadable
 
 
@@ -44,29 +44,29 @@ class Releases:
     def explains(self, delivery: Running | None, fact: Applied, more_files: Iterable[str] = ()) -> bool:
         """Return whether the cluster may differ only because it runs another revision of the files that a comparison
         names. This is a pending release or a rollback, or else a finding about the commit."""
-        paths = [(self._context.root / uri).absolute() for uri in {*self._list_files(fact), *more_files}]
+        return self.is_behind(delivery, {*self._list_files(fact), *more_files})
+
+    def is_behind(self, delivery: Running | None, files: Iterable[str]) -> bool:
+        """Return whether a delivery may have applied another revision of these files than the checkout has."""
+        paths = [(self._context.root / uri).absolute() for uri in files]
         if any(_differs(root, commit, paths) for root, commit in self._commits.unmerged_checkouts):
             self._skips_unmerged = True
             return True
         if delivery is None or not delivery.deploys:
             return False
-        checkouts = self._find_applied(self.get_status(delivery))
+        checkouts = self.find_applied(delivery)
         if checkouts is None or any(_differs(root, commit, paths) for root, commit in checkouts):
             self._behind.add(delivery)
             return True
         return False
 
-    def excludes(self, delivery: Running, uri: str, container: WorkloadContainer) -> bool:
-        """Return whether a file pinned other digests than that of a container in each commit that was applied."""
-        versions = [each.encode() for each in (container.digest, container.tag) if each]
-        checkouts, path = self._find_applied(self.get_status(delivery)), (self._context.root / uri).absolute()
-        texts = [_read(root, commit, name) for root, commit in checkouts or () for name in _list_names(root, [path])]
-        return bool(container.digest and texts) and all(
-            b"sha256:" in text and not any(each in text for each in versions) for text in texts
-        )
+    def is_unreviewed(self, delivery: Running) -> bool:
+        """Return whether a delivery has applied a local folder, or a commit that is not merged."""
+        return self._commits.is_unreviewed(self.get_status(delivery))
 
-    def _find_applied(self, status: Status) -> list[tuple[Path, str]] | None:
+    def find_applied(self, delivery: Running) -> list[tuple[Path, str]] | None:
         """Return the checkouts and commits that a delivery has applied, None if they do not determine what runs."""
+        status = self.get_status(delivery)
         revisions = status.matched or status.revisions
         checkouts = self._commits.list_checkouts(revisions)
         has_other_sources = not checkouts or len(checkouts) < len(revisions)  # such as a new version of a chart
@@ -126,25 +126,17 @@ class Releases:
         return {sources[at.source].uri for at in places if at.source in sources}
 
 
-def _list_names(root: Path, paths: Iterable[Path]) -> list[str]:
+def list_names(root: Path, paths: Iterable[Path]) -> list[str]:
     """Return the names of the paths that are inside of a checkout."""
     return [name for path in paths if not (name := Path(relpath(path, root)).as_posix()).startswith("../")]
 
 
 def _differs(root: Path, commit: str, paths: list[Path]) -> bool:
     """Return whether these files may differ between a commit and the checkout."""
-    if not (names := _list_names(root, paths)):
+    if not (names := list_names(root, paths)):
         return False
     try:
         with closing(CommitPaths(root)) as commits:
             return not commits.is_same(commit, commits.resolve("HEAD"), names)
     except Unreadable:
         return True
-
-
-def _read(root: Path, commit: str, name: str) -> bytes:
-    try:
-        with closing(CommitPaths(root)) as commits:
-            return commits.read_file(commit, name)
-    except Unreadable:
-        return b""

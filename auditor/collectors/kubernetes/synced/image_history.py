@@ -1,0 +1,66 @@
+"""Finds the merged commit that added an image to the manifests."""
+
+import re
+from collections.abc import Iterable
+from functools import cache
+from itertools import dropwhile, takewhile
+from pathlib import Path
+from stat import S_ISREG
+
+from auditor.collectors.kubernetes.gitops.commit_paths import CommitPaths, Entry
+from auditor.readers.git.commits import FOLDER, to_object_id
+
+MAX_COMMITS = 1000
+
+
+class ImageHistory(CommitPaths):
+    """The versions of files and folders on the first-parent line of a branch. The methods raise Unreadable."""
+
+    def __init__(self, root: Path) -> None:
+        super().__init__(root)
+        self._versions, self._contains = cache(self._list_versions), cache(self._search)
+
+    def find(self, start: str, paths: Iterable[str], text: str) -> str | None:
+        """Return the commit that added a word to one of these paths, "" if that commit was not read, and None if no
+        version has the word."""
+        for path in paths:
+            before = dropwhile(lambda each: not self._contains(each[1], text), self._versions(start, path))
+            if found := list(takewhile(lambda each: self._contains(each[1], text), before)):
+                return found[-1][0]
+        return None
+
+    def is_complete(self, start: str) -> bool:
+        """Return whether the history was read to its first commit."""
+        return bool(self._versions(start, ".")[-1][0])
+
+    def _list_versions(self, start: str, path: str) -> list[tuple[str, Entry]]:
+        """Return each version of a path with the commit that created it, the newest first."""
+        if path == ".":
+            return self._list_commits(start)
+        folder, _, name = path.rpartition("/")
+        versions: list[tuple[str, Entry]] = []
+        for commit, parent in self._versions(start, folder or "."):
+            entry = self._find(parent, name)
+            if versions and versions[-1][1] == entry:
+                versions.pop()
+            versions.append((commit, entry))
+        return versions
+
+    def _list_commits(self, start: str) -> list[tuple[str, Entry]]:
+        found: list[tuple[str, Entry]] = []
+        parents = [start]
+        while parents and len(found) < MAX_COMMITS and to_object_id(parents[0]) in self._store:
+            commit = self._read_commit(parents[0])
+            found.append((parents[0], (FOLDER, commit.tree)))
+            parents = [each.decode() for each in commit.parents]
+        if parents:  # an older commit may have created the last version
+            found.append(("", found[-1][1] if found else (0, b"")))
+        return found
+
+    def _search(self, entry: Entry, text: str) -> bool:
+        mode, identity = entry
+        if mode == FOLDER:
+            inner = self._read_object(identity.decode()).items()
+            return any(self._contains((bits, sha), text) for _, bits, sha in inner)
+        content = self.content(identity.decode()).decode(errors="replace") if S_ISREG(mode) else ""
+        return text in content and re.search(rf"(?<![\w.-]){re.escape(text)}(?![\w.@-])", content) is not None

@@ -1,0 +1,184 @@
+"""Finds where the containers of a workload come from: its template, an earlier revision, a webhook, or nothing."""
+
+from collections.abc import Callable, Iterator
+from functools import cached_property
+from posixpath import dirname
+from typing import NamedTuple
+
+from msgspec.structs import replace
+
+from auditor.analysis.kubernetes.objects import ManifestGap, Manifests, Object, PodImage
+from auditor.analysis.kubernetes.pods import list_containers
+from auditor.analysis.kubernetes.values import items
+from auditor.analysis.readiness.footprint import name_image
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, match_labels
+from auditor.collectors.kubernetes.live.pods import GENERATION
+from auditor.collectors.kubernetes.namespaces import labels_of
+from auditor.collectors.kubernetes.workloads import is_same_image, pod_path_of
+from auditor.model.facts.containers import ContainerSource, RunningContainer
+from auditor.model.facts.kubernetes import Workload
+from auditor.model.record import group_by
+from auditor.readers.text.images import split
+from auditor.readers.text.yaml import Node
+
+_WEBHOOKS = "MutatingWebhookConfiguration"
+
+
+class _Webhook(NamedTuple):
+    node: Node
+    publishers: set[str]
+    """The publishers of the images that run in the namespace of its service."""
+
+
+class Cluster:
+    """The objects of a running cluster that explain its Pods."""
+
+    def __init__(self, manifests: Manifests, is_own: Callable[[str], bool]) -> None:
+        self.manifests, self.is_own = manifests, is_own
+        self.objects = {(obj.namespace, obj.kind, obj.name): obj for obj in manifests.objects}
+        kinds = (_WEBHOOKS, "Namespace", "Deployment")
+        self.unread_webhooks: ManifestGap | None = next(
+            (each for each in manifests.unread if each.unlisted_resource[1] in kinds), None
+        )
+
+    @cached_property
+    def webhooks(self) -> list[_Webhook]:
+        """Return the webhooks that can change a Pod."""
+        by_namespace = group_by(self.manifests.objects, lambda obj: obj.namespace)
+        found = []
+        for node in (
+            it for obj in by_namespace.get("", ()) if obj.kind == _WEBHOOKS for it in items(obj.node, "webhooks")
+        ):
+            resources = {each.text for rule in items(node, "rules") for each in rule.children("resources")}
+            if not resources.isdisjoint({"pods", "*", "*/*"}):
+                beside = by_namespace.get(node.text_at("clientConfig", "service", "namespace"), ())
+                images = (each.node.text_at("image") for obj in beside for each in list_containers(obj.kind, obj.node))
+                # Docker Hub's official images include shells, so they identify no publisher.
+                found.append(_Webhook(node, set(map(_name_publisher, images)) - {"", "docker.io/library"}))
+        return found
+
+
+class Pods:
+    """The Pods of one workload."""
+
+    def __init__(self, cluster: Cluster, identity: str, workload: Workload) -> None:
+        self._cluster, self._workload = cluster, workload
+        self.obj = cluster.objects.get((workload.namespace, workload.kind, workload.name))
+        """None if the owner of the Pods was not read."""
+        self._pods = cluster.manifests.pods.get(identity, [])
+        self._revisions = cluster.manifests.revisions.get(identity, {})
+        self._template = {each.name: each for each in workload.containers if not each.only_in_pods}
+
+    def list_containers(self) -> Iterator[RunningContainer]:
+        """Yield the containers that run, and those of the template that no Pod runs."""
+        found = [self._describe(each) for each in self._pods]
+        for same in group_by(found, lambda each: (each.name, each.image, each.digest, each.source)).values():
+            yield replace(same[0], pods=sum(each.pods for each in same))
+        running = {each.name for each in found if each.source == "template"}
+        for each in (it for it in self._template.values() if it.name not in running and it.role != "ephemeral"):
+            yield RunningContainer(
+                name=each.name,
+                role=each.role,
+                image=each.image,
+                digest=each.digest or "",
+                own=each.own,
+                pods=0,
+                pod="",
+                at=each.at,
+                source="template",
+            )
+
+    def list_images(self, name: str) -> list[str]:
+        """Return the images that the template and the revisions have for a container."""
+        current = [self._template[name].image] if name in self._template else []
+        return [*current, *(each.images[name] for each in self._revisions.values() if name in each.images)]
+
+    def is_same(self, expected: str, found: str) -> bool:
+        """Return whether an image is the expected one, or what a webhook can make of its tag."""
+        if is_same_image(expected, found):
+            return True
+        (_, tag, digest), (_, found_tag, found_digest) = split(expected), split(found)
+        if digest or not self._webhooks:
+            return False
+        if name_image(expected) == name_image(found):
+            return bool(found_digest) and not found_tag
+        is_mirrored = name_image(found).endswith(f"/{name_image(expected).partition('/')[2]}") and tag == found_tag
+        return is_mirrored and not self._cluster.is_own(
+            expected
+        )  # anyone can publish the same path in another registry
+
+    def is_injected(self, image: str) -> bool:
+        """Return whether a webhook selects the Pods, and runs an image of the same publisher."""
+        return any(_name_publisher(image) in each.publishers for each in self._webhooks)
+
+    def _describe(self, pod: PodImage) -> RunningContainer:
+        is_own = self._cluster.is_own
+        source, expected = self._find_source(pod)
+        return RunningContainer(
+            name=pod.name,
+            role=pod.role,
+            image=pod.image,
+            digest=pod.digest,
+            own=is_own(pod.image),
+            pods=pod.pods,
+            pod=pod.pod,
+            at=pod.at,
+            source=source,
+            expected=expected,
+            replaces="" if is_own(pod.image) else next(filter(is_own, self.list_images(pod.name)), ""),
+        )
+
+    def _find_source(self, pod: PodImage) -> tuple[ContainerSource, str]:
+        """Return where a container comes from, and the image that it should have instead."""
+        if pod.role == "ephemeral":
+            return "added", ""
+        if self.obj is None:
+            return "template", ""
+        if self.obj.kind == "Pod" and not any(items(self.obj.node, "metadata", "ownerReferences")):
+            return "no_owner", ""
+        expected = self._template[pod.name].image if pod.name in self._template else ""
+        if expected and self.is_same(expected, pod.image):
+            return "template", ""
+        revision = self._revisions.get(pod.owner)
+        if revision and pod.name in revision.images:
+            if not self.is_same(revision.images[pod.name], pod.image):
+                return "edited", revision.images[pod.name]
+            return ("manual", expected) if revision.is_manual else ("earlier", "")
+        if not expected and self.is_injected(pod.image):
+            return "injected", ""
+        has_unread_template = not revision.images if revision else _is_outdated(pod, self.obj)
+        if has_unread_template:
+            return "earlier", ""
+        if expected:
+            return "edited", expected
+        return ("unknown" if self._cluster.unread_webhooks else "added"), ""
+
+    @cached_property
+    def _webhooks(self) -> list[_Webhook]:
+        """Return the webhooks that select the Pods."""
+        name = self._workload.namespace
+        namespace = self._cluster.objects.get(("", "Namespace", name))
+        template = self.obj.node.get(*(pod_path_of(self.obj) or ())[:-1]) if self.obj else None
+        labels = {key: node.text for key, node in template.pairs("metadata", "labels")} if template else {}
+        views = {
+            "namespaceSelector": NamespaceView(name, False, labels_of(namespace) if namespace else {}, bool(namespace)),
+            "objectSelector": NamespaceView("", False, labels, complete=True),
+        }
+        return [
+            each
+            for each in self._cluster.webhooks
+            if all(match_labels(selector, view).high for key, view in views.items() if (selector := each.node.get(key)))
+        ]
+
+
+def _is_outdated(pod: PodImage, obj: Object) -> bool:
+    """Return whether a Pod is from an earlier template of its StatefulSet or DaemonSet."""
+    if obj.node.text_at("status", "observedGeneration") not in {"", obj.node.text_at("metadata", "generation")}:
+        return obj.kind == "StatefulSet"  # its status does not name the new revision yet
+    current = obj.node.text_at("status", "updateRevision") or obj.node.text_at("metadata", "annotations", GENERATION)
+    return bool(current) and pod.revision not in {"", current}
+
+
+def _name_publisher(image: str) -> str:
+    """Return the registry and the first folder of an image."""
+    return "/".join(dirname(name_image(image)).split("/")[:2])
