@@ -192,10 +192,9 @@ class Applied(Fact, frozen=True, kw_only=True):
     differences: list[Difference]
     """Fields with different values."""
     only_in_cluster: bool | UnsetType = UNSET
-    """`true` for a delivery that no file defines or generates, and for a workload that has left Git. `at` is then its
-    location in the cluster."""
+    """`true` for a delivery that no file defines or generates. `at` is then its location in the cluster."""
     address: str | UnsetType = UNSET
-    """For a delivery that no file defines: the repository that it deploys. For such a workload: its images."""
+    """For a delivery that no file defines: the repository that it deploys."""
     applied_by: str | UnsetType = UNSET
     """For a workload that differs: its delivery, as `KIND/NAMESPACE/NAME`."""
     skips_review: bool | UnsetType = UNSET

@@ -9,7 +9,6 @@
 #     remove. It also skips the differences that a pending release or a rollback explains.
 #   - For Argo CD and Flux, it compares the whole `spec` of each production delivery and source, except
 #     defaults, intervals, timeouts and retries. For possible secrets, a finding names only the keys.
-#   - A workload that has left Git is a finding if Argo CD or Flux does not delete it.
 #   - It also reports a workload that is missing. `audit.containers_accounted` reports one that has another
 #     image than its delivery sets.
 #   - If the files define deliveries of a cluster, a production delivery that is in no file is a finding. The

@@ -5,13 +5,24 @@ import json
 
 import pytest
 
-from tests.cli.clusters.delivered_company import CONTEXT, IN_SYNC, MATCHES, MERGED, PAY, REMOTE, Company, save
+from tests.cli.clusters.delivered_company import (
+    ACCOUNTED,
+    CONTEXT,
+    IN_SYNC,
+    MATCHES,
+    MERGED,
+    PAY,
+    REMOTE,
+    Company,
+    save,
+)
 from tests.cli.clusters.running_clusters import (
     DIGEST,
     clusters,  # noqa: F401 (fixture)
     deployment,
     namespace,
     report_of,
+    revision,
 )
 from tests.helpers.repositories import git
 
@@ -109,11 +120,11 @@ def test_a_failed_build_hides_no_commit_that_failed_its_health_check(audit, comp
     ("is_merged", "failure", "status"), [(True, "", ""), (False, "", "fail"), (False, "HealthCheckFailed", "fail")]
 )
 def test_the_commit_that_an_artifact_claims_can_fail_but_not_pass(audit, company, unmerged, is_merged, failure, status):
-    origin, revision = f"main@sha1:{company.first if is_merged else unmerged}", f"live{DIGEST}"
+    origin, pushed = f"main@sha1:{company.first if is_merged else unmerged}", f"live{DIGEST}"
     metadata = {"org.opencontainers.image.source": REMOTE, "org.opencontainers.image.revision": origin}
-    artifact = {"revision": revision, "metadata": metadata}
-    applied = {} if failure else {"lastAppliedRevision": revision, "lastAppliedOriginRevision": origin}
-    delivery = kustomization("OCIRepository", failure, lastAttemptedRevision=revision, **applied)
+    artifact = {"revision": pushed, "metadata": metadata}
+    applied = {} if failure else {"lastAppliedRevision": pushed, "lastAppliedOriginRevision": origin}
+    delivery = kustomization("OCIRepository", failure, lastAttemptedRevision=pushed, **applied)
     deliver(company, delivery, flux("OCIRepository", {"url": "oci://ghcr.io/my-org/manifests"}, artifact=artifact))
     results = audit()
     assert (status_of(results, MERGED, KUSTOMIZATION), status_of(results, IN_SYNC, KUSTOMIZATION)) == (status, "")
@@ -152,12 +163,11 @@ def test_a_chart_passes_only_if_it_was_built_from_the_commit(
     ids=["left behind", "just applied", "created by an operator", "hook"],
 )
 def test_a_workload_that_left_the_inventory_is_a_finding(audit, company, failure, metadata, status):
-    revision = f"main@sha1:{company.first}"
-    deliver(company, kustomization(failure=failure, lastAppliedRevision=revision, inventory={"entries": []}))
+    applied = f"main@sha1:{company.first}"
+    deliver(company, kustomization(failure=failure, lastAppliedRevision=applied, inventory={"entries": []}))
     company.workloads["mail"]["metadata"] |= metadata
-    results = audit()
-    assert status_of(results, MATCHES, MAIL) == status
-    assert not status or "ghcr.io/my-org/mail@" in json.dumps(results[MATCHES, MAIL])
+    company.others += revision(company.workloads["mail"])
+    assert (status_of(audit(), ACCOUNTED, MAIL) == "fail") == (status == "fail")
 
 
 # Argo CD
@@ -212,7 +222,8 @@ def test_a_workload_that_requires_pruning_is_a_finding_unless_a_sync_is_pending(
     company.sync(company.pay, company.workloads["pay"], company.workloads["mail"])
     company.pay["status"]["resources"][1] |= {"status": "OutOfSync", "requiresPruning": True}
     company.pay["status"]["sync"] = {"status": comparison, "revision": company.commit()}
-    assert status_of(audit(), MATCHES, MAIL) == status
+    company.others += revision(company.workloads["mail"])
+    assert (status_of(audit(), ACCOUNTED, MAIL) == "fail") == (status == "fail")
 
 
 def test_each_cluster_that_argo_cd_has_renamed_keeps_its_own_workloads(auditor, clusters, company):

@@ -84,7 +84,6 @@ def _list_items(
         elif found is not None:
             yield found
         compared |= contents.compare(each, manifests)
-    compared |= differences.list_removed()
     yield from (compared | dict(differences.list_missing())).items()
     yield from contents.list_updates()
 

@@ -7,20 +7,16 @@ from functools import cache
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.applied.sources import has_other_destination
 from auditor.analysis.kubernetes.objects import Manifests
-from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes import OtherFacts
 from auditor.collectors.kubernetes.collecting import is_production
 from auditor.collectors.kubernetes.gitops.origins import image_input
-from auditor.collectors.kubernetes.live.delivery_fields import ARGO
 from auditor.collectors.kubernetes.ownership import Ownership
-from auditor.collectors.kubernetes.synced.contents import PERMANENT_KINDS
 from auditor.collectors.kubernetes.synced.git_images import GitImages
 from auditor.collectors.kubernetes.synced.pod_sources import Cluster, Pods
 from auditor.collectors.kubernetes.synced.production import Production
 from auditor.collectors.kubernetes.synced.releases import Releases
-from auditor.collectors.kubernetes.synced.running import Listed, Running, RunningDeliveries
+from auditor.collectors.kubernetes.synced.running import Running, RunningDeliveries
 from auditor.collectors.kubernetes.synced.written import Expected
 from auditor.collectors.kubernetes.workloads import find_unread_pods
 from auditor.evidence.context import CollectContext
@@ -46,7 +42,9 @@ class Containers:
         self._git = GitImages(others.histories, releases, context)
         self._files, self._images = cache(production.list_files), cache(self._list_images)
         self._deliveries = {name: each for each in production.objects if each.deploys for name in each.workloads}
-        self._by_mark = {(it.cluster, name): it for it in running.all if it.deploys for name in it.tracking_names}
+        self._removed = {
+            name for it in production.objects if it.removed and releases.keeps_removed(it) for name in it.removed
+        }
 
     def list_facts(self, readings: Mapping[str, Manifests]) -> Iterator[tuple[str, RunningContainers] | Gap]:
         """Yield the fact of each workload that runs a container or differs from Git, and gaps for unread Pods."""
@@ -58,10 +56,10 @@ class Containers:
             for identity, workload in self._others.workloads.items():
                 name = container_of(identity, clusters)
                 if name in clusters and not workload.ended and self._running.is_production(name, workload.namespace):
-                    yield from self._describe(identity, workload, name, clusters[name])
+                    yield from self._describe(identity, workload, clusters[name])
 
     def _describe(
-        self, identity: str, workload: Workload, name: str, cluster: Cluster
+        self, identity: str, workload: Workload, cluster: Cluster
     ) -> Iterator[tuple[str, RunningContainers] | Gap]:
         pods, delivery = Pods(cluster, identity, workload), self._deliveries.get(identity)
         found = [self._compare(identity, workload, each, pods) for each in pods.list_containers()]
@@ -69,7 +67,7 @@ class Containers:
         found = [each for each in found if each.pods or each.in_git == "other"]
         if delivery and self._releases.is_unreviewed(delivery):
             found = [replace(each, in_git="unmerged", commit=UNSET) for each in found if each.pods]
-        elif delivery is None and self._has_left_git(name, workload, pods):
+        elif identity in self._removed:
             found = [replace(each, in_git="removed", commit=UNSET) for each in found]
         unread = find_unread_pods(workload.kind, workload.namespace, cluster.manifests)
         if any(each.source == "unknown" for each in found):
@@ -114,25 +112,3 @@ class Containers:
             if pods.is_same(each.image, container.image) or (each.own and not container.own):
                 return Expected(each.image, each.at, [image_input(each.image, each.at)], allows_any_version=True)
         return None
-
-    def _has_left_git(self, cluster: str, workload: Workload, pods: Pods) -> bool:
-        """Return whether a delivery has applied a workload, and has not deleted it although Git no longer has it."""
-        # Operators copy the marks of a delivery to the workloads that they create.
-        if (
-            pods.obj is None
-            or workload.kind not in PERMANENT_KINDS
-            or any(items(pods.obj.node, "metadata", "ownerReferences"))
-        ):
-            return False
-        listed = Listed(workload.kind, workload.namespace, workload.name)
-        for delivery in filter(None, (self._by_mark.get((cluster, name)) for name in workload.tracked_by or ())):
-            node, state = delivery.obj.node, self._releases.get_status(delivery).state
-            if delivery.obj.group != ARGO:
-                has_inventory = node.get("status", "inventory") is not None and not has_other_destination(delivery.obj)
-                return state == "synced" and has_inventory and listed not in delivery.listed
-            extra = (each for each in items(node, "status", "resources") if each.text_at("requiresPruning") == "true")
-            automated = node.get("spec", "syncPolicy", "automated")
-            stays = state in {"synced", "edited"} or (automated is not None and automated.text_at("prune") != "true")
-            if any(Listed(*map(it.text_at, Listed._fields)) == listed and not it.text_at("hook") for it in extra):
-                return stays
-        return False

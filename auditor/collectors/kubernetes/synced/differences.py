@@ -1,5 +1,4 @@
-"""Reports the deliveries that differ from their files, that are in no file, or that a cluster lacks, and the
-workloads that they have left behind."""
+"""Reports the deliveries that differ from their files, that are in no file, or that a cluster lacks."""
 
 from collections.abc import Iterator, Mapping, Sequence
 
@@ -14,9 +13,8 @@ from auditor.collectors.kubernetes.synced.releases import Releases
 from auditor.collectors.kubernetes.synced.running import Running
 from auditor.collectors.kubernetes.synced.written import WrittenDeliveries
 from auditor.model.evidence import Assumed
-from auditor.model.facts.kubernetes import Applied, Workload
+from auditor.model.facts.kubernetes import Applied
 from auditor.model.place import Source
-from auditor.readers.text.images import shorten_digests
 
 
 class Differences:
@@ -78,13 +76,6 @@ class Differences:
             if not self._releases.explains(neighbor.parent, fact):
                 yield f"{neighbor.cluster}/deliveries/{obj.kind}/{obj.name}", fact
 
-    def list_removed(self) -> Iterator[tuple[str, Applied]]:
-        """Yield the workloads that have left Git, unless the next sync can still delete them."""
-        for delivery in (each for each in self._production.objects if each.removed):
-            state = self._releases.get_status(delivery).state
-            if state in {"synced", "edited"} or (state == "pending" and _never_prunes(delivery.obj)):
-                yield from ((name, _describe_removed(name, fact)) for name, fact in delivery.removed.items())
-
     def list_unapplied_files(self) -> set[str]:
         """Return the files of the missing deliveries. It follows that their objects are missing too."""
         return {uri for files, obj, _ in self._list_absent() for uri in files.list_files(obj, obj.name)}
@@ -100,26 +91,6 @@ class Differences:
                 neighbor = neighbors.get(_find_group(obj))
                 if neighbor is not None and files.is_production(obj):
                     yield files, obj, neighbor
-
-
-def _never_prunes(delivery: Object) -> bool:
-    """Return whether Argo CD syncs automatically, but deletes nothing. A removal alone then starts no sync."""
-    automated = delivery.node.get("spec", "syncPolicy", "automated")
-    return automated is not None and automated.text_at("enabled") != "false" and automated.text_at("prune") != "true"
-
-
-def _describe_removed(identity: str, workload: Workload) -> Applied:
-    return Applied(
-        at=workload.at,
-        kind=workload.kind,
-        name=workload.name,
-        there=True,
-        differences=[],
-        only_in_cluster=True,
-        address=", ".join(dict.fromkeys(shorten_digests(each.image) for each in workload.containers)),
-        skips_review=True,
-        workloads=[identity],
-    )
 
 
 def _find_group(obj: Object) -> tuple[str, str]:

@@ -64,6 +64,13 @@ class Releases:
         """Return whether a delivery has applied a local folder, or a commit that is not merged."""
         return self._commits.is_unreviewed(self.get_status(delivery))
 
+    def keeps_removed(self, delivery: Running) -> bool:
+        """Return whether the objects that have left Git stay, because no pending sync can delete them."""
+        state, automated = self.get_status(delivery).state, delivery.obj.node.get("spec", "syncPolicy", "automated")
+        if state == "pending" and automated is not None and automated.text_at("enabled") != "false":
+            return automated.text_at("prune") != "true"  # a removal alone then starts no sync
+        return state in {"synced", "edited"}
+
     def find_applied(self, delivery: Running) -> list[tuple[Path, str]] | None:
         """Return the checkouts and commits that a delivery has applied, None if they do not determine what runs."""
         status = self.get_status(delivery)
