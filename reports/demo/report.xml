@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: Failed: 102 failed, 34 unknown, 1 waived, 521 passed, 17 not applicable. 107 of 118 controls evaluated." tests="687" failures="102" errors="34">
+<testsuites name="auditor my-org: Failed: 94 failed, 34 unknown, 1 waived, 525 passed, 17 not applicable. 108 of 119 controls evaluated." tests="691" failures="102" errors="34">
   <testsuite name="Image signatures" tests="58" failures="9" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`.
@@ -1823,7 +1823,7 @@ How to fix it: Run `auditor access` to list the accounts, and ask their holders 
     <testcase classname="access.leavers_removed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="access.reviewed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
-  <testsuite name="Audit integrity" tests="15" failures="3" errors="0" skipped="5" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Audit integrity" tests="19" failures="3" errors="0" skipped="5" timestamp="2026-11-24T14:30:00">
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-cosign-signature (implementation)"><failure message="The cluster has drifted from its manifests. ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but is not set in signatures.yaml." type="medium">The cluster has drifted from its manifests
 prod-cluster/signatures.yaml:10: ClusterPolicy `require-cosign-signature` differs from its manifest: `spec.validationFailureActionOverrides[0].namespaces[1]` is prod in the cluster, but is not set in signatures.yaml.
 How to fix it: Apply the manifest again with `kubectl apply -f FILE`, or update the manifest to match the cluster.
@@ -1837,6 +1837,10 @@ does Argo CD with `selfHeal`.</failure></testcase>
     <testcase classname="audit.waivers_sound" name="organization/waiver/pipelines.pr_never_publishes:my-org/shop#pr (design)"><failure message="A waiver or confirmation is invalid, expired or no longer needed. The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it." type="medium">A waiver or confirmation is invalid, expired or no longer needed
 auditor.yaml:65: The waiver for `pipelines.pr_never_publishes` was approved by the person who requested it.
 How to fix it: Let another person approve the waiver, and enter their name under `approved_by`.</failure></testcase>
+    <testcase classname="audit.containers_accounted" name="production/prod-orders/Rollout/orders (implementation)"/>
+    <testcase classname="audit.containers_accounted" name="production/prod-shop/Rollout/shop (implementation)"/>
+    <testcase classname="audit.containers_accounted" name="production/prod/Deployment/pay-debug (implementation)"/>
+    <testcase classname="audit.containers_accounted" name="production/prod/Rollout/pay (implementation)"/>
     <testcase classname="audit.cluster_matches_files" name="production/ClusterPolicy/require-attestations (implementation)"/>
     <testcase classname="audit.cluster_matches_files" name="production/ImageValidatingPolicy/orders-released-images (implementation)"/>
     <testcase classname="audit.cluster_matches_files" name="production/Namespace/prod (implementation)"/>
