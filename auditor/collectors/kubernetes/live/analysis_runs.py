@@ -13,7 +13,7 @@ KIND = "AnalysisRun"
 def select_run_fields(item: Any) -> dict[str, Any] | None:
     """Return the relevant data of an AnalysisRun. None if it is still running, or if no Rollout created it."""
     metadata, status = item["metadata"], item.get("status") or {}
-    namespace, kind, maker = (owner_of(item) or "//").split("/")
+    namespace, kind, maker = (owner_of(KIND, item) or "//").split("/")
     labels = metadata.get("labels") or {}
     if kind != "Rollout" or not part_of(labels) or status.get("phase") not in FINISHED:
         return None
