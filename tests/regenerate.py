@@ -23,6 +23,7 @@ from auditor.model.readings import Reading
 from auditor.policy import catalogue, evaluation
 from auditor.readers.http.response_store import ResponseStore
 from auditor.reports import text as terminal
+from auditor.reports.common.presentations import Presenter
 from auditor.runs.register import planning
 from tests import answering, auditing
 from tests.analysis.production import table as production_table
@@ -134,7 +135,7 @@ def readme() -> str:
     assert count == 1
     out = io.StringIO()
     with quote_folder(auditing.FIXTURES / "demo"):
-        terminal.show(demo(), Console(file=out, width=80), explain="auditor explain --demo")
+        terminal.show(Presenter(demo()).joined, Console(file=out, width=80), explain="auditor explain --demo")
     return re.sub(r"(?ms)^```\n.*?^```$", lambda _: f"```\n{out.getvalue().rstrip()}\n```", text, count=1)
 
 
