@@ -56,15 +56,27 @@ failures contains {"subject": id, "message": message, "at": container.at, "fix":
 		image, container.reason,
 	])
 	fix := _fix(workload, container)
-	items := data.lib.items.named("container", [name, data.lib.items.image(image)])
+	items := data.lib.items.named("container", [name, _accepted_image(container)])
 }
+
+# A vendor updates its sidecar. Any other container is accepted only in the version that two people have seen.
+_accepted_image(container) := data.lib.items.image(container.image) if {
+	container.source == "added"
+	container.role != "ephemeral"
+	container.own == false
+} else := container.image
 
 _place(workload, container) := sprintf("%v `%v` has the image", [workload.kind, workload.name]) if {
 	container.pod == ""
+} else := sprintf("Pod `%v` and of %v more runs", [container.pod, container.pods - 1]) if {
+	container.pods > 1
 } else := sprintf("Pod `%v` runs", [container.pod])
 
 _fix(workload, container) := _run(_delete(workload.kind, workload.name, workload.namespace)) if {
 	container.in_git == "removed"
+} else := sprintf("End the debugging session, or run `%v`.", [command]) if {
+	container.role == "ephemeral"
+	command := _delete("pod", container.pod, workload.namespace)
 } else := _run(_delete("pod", container.pod, workload.namespace)) if {
 	container.source in {"added", "edited", "no_owner"}
 } else := sprintf("Delete the Job of this Pod. To find it, run `kubectl describe pod %v -n %v`.", [

@@ -5,6 +5,7 @@ _id := "default/prod/Deployment/pay"
 _container := {
 	"name": "app", "image": "docker.io/other/pay:1", "digest": "sha256:0", "pod": "pay-x7k2p",
 	"at": {"source": "pods", "line": 3}, "source": "template", "in_git": "",
+	"role": "container", "own": false, "pods": 1,
 	"state": "differs", "reason": "Its template has `pay:2`.",
 }
 
@@ -29,8 +30,20 @@ test_fail_names_the_pod_and_both_images if {
 	[failure] := _failures([{"source": "edited"}])
 	startswith(failure.message, "Container `app` of Pod `pay-x7k2p` runs `docker.io/other/pay:1`.")
 	endswith(failure.message, " Its template has `pay:2`.")
-	failure.items == ["container: app docker.io/other/pay"]
 }
+
+test_fail_has_the_version_in_its_item_except_for_a_sidecar if {
+	every case in [
+		[{"source": "edited"}, "container: app docker.io/other/pay:1"],
+		[{"source": "added", "role": "ephemeral"}, "container: app docker.io/other/pay:1"],
+		[{"source": "added", "own": true}, "container: app docker.io/other/pay:1"],
+		[{"source": "added"}, "container: app docker.io/other/pay"],
+	] {
+		_failures([case[0]])[0].items == [case[1]]
+	}
+}
+
+test_fail_counts_the_other_pods if contains(_failures([{"pods": 3}])[0].message, "`pay-x7k2p` and of 2 more")
 
 test_fail_names_a_template_without_pods if {
 	[failure] := _failures([{"pod": "", "in_git": "other"}])
@@ -45,6 +58,7 @@ test_fail_once_for_each_name_and_image if {
 test_fail_has_a_fix_for_its_cause if {
 	every case in [
 		[{"source": "edited"}, "kubectl delete pod pay-x7k2p -n prod"],
+		[{"source": "added", "role": "ephemeral"}, "End the debugging session"],
 		[{"in_git": "removed"}, "kubectl delete deployment pay -n prod"],
 		[{"source": "manual"}, "Delete the Job"],
 		[{"in_git": "unmerged"}, "Merge the commit"],

@@ -67,7 +67,7 @@ def _list_changes(audit: Audit) -> Iterator[_Change]:
         container = next((each for each in running.containers if each.state == "differs"), None)
         if container and identity not in changed:
             label = f"{running.kind} `{running.name}`"
-            text = f"Restore container `{container.name}` of {label}. {container.reason}"
+            text = f"Replace the Pods of {label} whose container `{container.name}` differs. {container.reason}"
             fix = Fix(control=ACCOUNTED, text=text, at=container.at)
             yield _Change(identity, label, [identity], container.git_at or container.at, fix)
 
