@@ -19,6 +19,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
 from auditor.model.ids import join_id, resource_id, split_id
 from auditor.model.report import Finding, Result
+from auditor.readers.text.images import split
 
 _RUNNING_BY_DIGEST = "digests.running_by_digest"
 _MANIFEST_BY_DIGEST = "digests.workloads_by_digest"
@@ -32,6 +33,8 @@ class Counterparts(NamedTuple):
 
     written: Result
     running: Result
+    chart_items: frozenset[str] = frozenset()
+    """The containers of the object in its chart with their repositories, in the form of the items of `running`."""
 
     @property
     def is_whole_chart(self) -> bool:
@@ -49,7 +52,7 @@ class Counterparts(NamedTuple):
         """Return whether an exception for a finding also accepts the same defect on the other side. It does not if this
         side has further items, such as images that only the cluster shows."""
         if self.written.control != self.running.control:
-            return True  # both name one container
+            return True  # both name one container with one repository
         found = measure([other])
         return not exceeds(found, Extent(frozenset(accepted.items or ()), 1, measure([accepted]).amount))
 
@@ -64,7 +67,7 @@ class Counterparts(NamedTuple):
         # The items are `container: KIND/NAME CONTAINER` for a chart, and `container: CONTAINER IMAGE` for a cluster.
         kind, name = self.running.subject.split("/")[-2:]
         container = running.items[0].split(" ")[1]
-        return written.items == [f"container: {kind}/{name} {container}"]
+        return written.items == [f"container: {kind}/{name} {container}"] and running.items[0] in self.chart_items
 
 
 def find_counterparts(results: Sequence[Result], evidence: Evidence) -> list[Counterparts]:
@@ -77,8 +80,19 @@ def find_counterparts(results: Sequence[Result], evidence: Evidence) -> list[Cou
         if running.aspect == "implementation" and evidence.containers.get(running.container) == "cluster":
             key = next((each for each in _list_keys(running, evidence, rendered) if each in written), None)
             if key is not None:
-                found.append(Counterparts(written[key], running))
+                objects = rendered.get(running.subject, []) if key[0] == _CHART_BY_DIGEST else []
+                found.append(Counterparts(written[key], running, _list_chart_items(objects, evidence)))
     return found
+
+
+def _list_chart_items(objects: Sequence[ChartObject], evidence: Evidence) -> frozenset[str]:
+    """Return the items that a cluster has if it runs these objects. The items of a chart contain no repository."""
+    return frozenset(
+        f"container: {each.container} {split(each.image)[0]}"
+        for rendered in objects
+        for each in evidence.chart[rendered.variant].containers or ()
+        if each.object == rendered.name
+    )
 
 
 def _list_keys(

@@ -104,7 +104,8 @@ def link_findings(report: Report, evidence: Evidence) -> Report:
 def _has_same_effect(pair: Counterparts, report: Report, existing: Container[Key]) -> bool:
     """Return whether two results count in the same way. Otherwise, an accepted finding could hide one that fails."""
     written, running = (
-        (each.status, each.key in existing, each.enforced, report.controls[each.control].severity) for each in pair
+        (each.status, each.key in existing, each.enforced, report.controls[each.control].severity)
+        for each in (pair.written, pair.running)
     )
     return written == running
 

@@ -176,6 +176,13 @@ def test_a_chart_and_its_running_workload_are_joined_and_share_waivers(lay_chart
         assert auditing.judge(with_waiver(evidence, result)).summary["fail"] == 1, result.key
 
 
+def test_another_image_than_that_of_the_chart_is_shown_and_not_waived(lay_chart):
+    evidence = lay_chart(pages("ghcr.io/my-org/other:latest"))
+    report = auditing.judge(evidence)
+    assert sorted(list_shown(report)) == [(IN_CHART, [1]), (RUNNING, [1]), (ROLLOUTS, [2])]
+    assert (RUNNING, [1]) in list_shown(auditing.judge(with_waiver(evidence, select(report, IN_CHART))))
+
+
 def test_a_chart_for_another_namespace_is_another_workload(lay_chart):
     report = auditing.judge(lay_chart(pages(), "prod-eu"))
     assert not any(finding.same_as for result in report.results for finding in result.findings)
