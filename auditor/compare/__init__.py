@@ -238,8 +238,10 @@ def _mark_repeated(differences: list[Difference], before: Results, after: Result
     changes = {each.key: (each.change, each.upgrade) for each in differences}
 
     def is_repeated(key: Key) -> bool:
-        first_keys = (side[key].repeats for side in (before, after) if key in side)
-        return any(first and changes.get(first) == changes[key] for first in first_keys)
+        # A former repetition can now have a defect of its own, so the older result decides only after a fix.
+        result = after[key] if key in after and after[key].findings else before.get(key)
+        first = result.repeats if result is not None else None
+        return first is not None and changes.get(first) == changes[key]
 
     return [replace(each, repeated=True) if is_repeated(each.key) else each for each in differences]
 

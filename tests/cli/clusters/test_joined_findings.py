@@ -231,6 +231,13 @@ def test_a_change_of_both_sides_or_of_one_is_one_difference(lay):
         assert [(each.control, each.change) for each in shown.comparison.differences] == [(IN_FILES, change)]
 
 
+def test_different_new_defects_of_both_sides_are_two_differences(lay):
+    old = auditing.judge(lay(pages(), pages()))
+    new = auditing.judge(lay(pages(sidecar="ghcr.io/my-org/proxy:2"), pages(sidecar="ghcr.io/my-org/other:2")))
+    shown = join_sides(replace(new, comparison=compare(Sides(old, new, "yesterday"))))
+    assert [each.control for each in shown.comparison.differences] == [RUNNING, IN_FILES]
+
+
 def test_each_failed_mark_refers_to_a_finding_that_is_shown(lay):
     report = json.loads(api.render(auditing.judge(lay(pages(), pages())), "json"))
     [row] = report["readiness"]["services"]
