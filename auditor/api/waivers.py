@@ -325,9 +325,7 @@ def _check_coverage(
             f"Fix the finding, or run `auditor baseline --problem {problem_ids[control, aspect, subject]}`.",
         )
     # A waiver applies to all aspects of its control, and another aspect can belong to another problem.
-    # It is the same problem if the other aspect has only defects of the named results.
-    same = {each.key for each in before.results if each.findings and all(it.same_as for it in each.findings)}
-    if unintended := newly_waived - problem_ids.keys() - same:
+    if unintended := newly_waived - problem_ids.keys():
         control, aspect, subject = min(unintended)
         problem_id = _find_problem_id(control, subject, problem_ids)
         raise UsageError(

@@ -60,11 +60,15 @@ def _list_accepted_too(
     """Yield each failed result whose defects all are in accepted results, with the first of these."""
     covered: dict[Key, dict[int, Result]] = defaultdict(dict)
     for pair in find_counterparts(results, evidence):
-        for index, other in pair.match_findings():
+        matches = list(pair.match_findings())
+        # A further defect of the cluster is another problem. Its exception must list the whole result, and would
+        # otherwise accept the problem of the files too.
+        is_repetition = len({other for _, other in matches}) == len(pair.running.findings)
+        for index, other in matches:
             written, running = pair.written.findings[index], pair.running.findings[other]
             if pair.written.key in accepted and pair.includes(written, running):
                 covered[pair.running.key].setdefault(other, pair.written)
-            if pair.running.key in accepted and pair.includes(running, written):
+            if is_repetition and pair.running.key in accepted and pair.includes(running, written):
                 covered[pair.written.key].setdefault(index, pair.running)
     for result in results if covered else ():
         if result.status == "fail" and (own := covered.get(result.key)) and len(own) == len(result.findings):

@@ -257,6 +257,20 @@ def test_an_accepted_problem_stays_accepted_until_the_fix_is_released(auditor, l
     assert report_of(auditor)["exit_code"] == 0
 
 
+@pytest.mark.parametrize(
+    "command", [["waive", "--reason=Until May", "--requested-by=ana", "--approved-by=ben"], ["baseline", "--problem"]]
+)
+def test_accepting_a_problem_of_the_cluster_leaves_the_problem_of_both_sides(auditor, lay, command):
+    lay(pages(), pages(sidecar="ghcr.io/my-org/proxy:2"))
+    problems = {each["controls"][0]: each["id"] for each in report_of(auditor)["problems"]}
+    assert auditor(*command, problems[ROLLOUTS]).code == 0
+    assert auditor(*command, problems[RUNNING]).code == 0
+    report = report_of(auditor)
+    assert (report["exit_code"], report["problems"][0]["id"]) == (1, problems[IN_FILES])
+    assert auditor(*command, problems[IN_FILES]).code == 0
+    assert report_of(auditor)["exit_code"] == 0
+
+
 def test_an_update_of_the_baseline_adds_no_entry_for_the_other_side(auditor, lay):
     lay(pages(), pages())
     assert auditor("baseline").code == 0
