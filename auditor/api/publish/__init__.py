@@ -44,7 +44,7 @@ def publish(
             elif server.app:
                 yield PublicationOutcome(done=True, text=checks.send(server, target, Presenter(report).marked, code))
             else:
-                yield PublicationOutcome(done=True, text=uploads.send(server, target, report))
+                yield PublicationOutcome(done=True, text=uploads.send(server, target, Presenter(report).joined))
         except NothingToUpload as reason:
             yield PublicationOutcome(
                 done=False, text=f"The report was not uploaded to code scanning: {reason}", hint=reason.hint

@@ -4,6 +4,7 @@ import csv
 import io
 import json
 from pathlib import Path
+from types import SimpleNamespace
 
 import msgspec
 import pytest
@@ -12,10 +13,12 @@ from msgspec.structs import replace
 
 from auditor import api
 from auditor.analysis.joined_findings import join_sides
+from auditor.api import publish
 from auditor.compare import Sides, compare
 from auditor.model.configuration import WaiverSpec
 from auditor.policy.baseline import record_findings
 from auditor.reports import json as json_format
+from auditor.reports import sarif_github
 from auditor.reports.common import view
 from tests import auditing, real
 from tests.cli.clusters.running_clusters import clusters, deployment, namespace, report_of  # noqa: F401 (fixture)
@@ -108,6 +111,15 @@ def test_each_format_has_one_finding_with_both_locations(lay):
         assert "It runs" not in text, name
         assert "apps/pages.yaml" in text, name
         assert "kubectl get deployment pages -n prod" in text or "/deployments" in text, name
+
+
+def test_code_scanning_receives_the_same_alerts_as_the_file_has(lay, monkeypatch):
+    report = auditing.judge(lay(pages(), pages()))
+    monkeypatch.setattr(publish, "find_target", lambda *_: SimpleNamespace(owner="my-org"))
+    monkeypatch.setattr(publish.github, "sender", lambda _: SimpleNamespace(app=False))
+    monkeypatch.setattr(publish.uploads, "send", lambda _server, _target, sent: sarif_github.render(sent))
+    [outcome] = publish.publish(report, ["github"], 1)
+    assert outcome.text == api.render(report, "sarif-github").decode()
 
 
 def test_the_json_keeps_the_result_of_each_side(lay):
