@@ -4,6 +4,8 @@ from auditor.collectors.github.api import encode_path
 
 IS_CONTAINED = {"identical": True, "behind": True, "ahead": False, "diverged": False}
 """Status of a comparison -> whether the head of the branch contains the commit."""
+UNRELATED = "No common ancestor"
+"""Start of the message with status 404 if both commits exist, but share no history, as on an orphan branch."""
 
 
 def build_comparison(head: str, commit: str) -> str:

@@ -9,7 +9,7 @@ from urllib.parse import quote, urlsplit
 
 from auditor.collectors.github import Config
 from auditor.collectors.github.api import Api, encode_path
-from auditor.collectors.github.comparisons import IS_CONTAINED, build_comparison
+from auditor.collectors.github.comparisons import IS_CONTAINED, UNRELATED, build_comparison
 from auditor.collectors.github.credentials.auth import Credentials, read_credentials
 from auditor.collectors.github.repositories import EXCLUDE, owner_of
 from auditor.errors import UsageError
@@ -82,6 +82,8 @@ class GithubFiles:
         match response.value if response else None:
             case {"status": str(status)} if status in IS_CONTAINED:
                 return IS_CONTAINED[status]
+            case {"message": str(message)} if message.startswith(UNRELATED):
+                return False
             case _:
                 raise Unreadable(f"GitHub cannot compare commit {commit[:7]} with `{clip(branch)}`")
 
@@ -101,9 +103,10 @@ class GithubFiles:
         try:
             api = self._api(repository, context)
             answer = self._request(api, f"/repos/{repository}/{path}", context, is_immutable=is_immutable)
-            if answer.status in _NOT_FOUND:
+            is_found = answer.status == 200 or (answer.status == 404 and UNRELATED.encode() in answer.body)
+            if not is_found and answer.status in _NOT_FOUND:
                 return None
-            if answer.status != 200:
+            if not is_found:
                 raise Unreadable(f"GitHub returned status {answer.status}", api.permission_hint("Contents: read"))
             value = api.client.decode(answer)
         except RequestError as error:

@@ -308,6 +308,14 @@ def test_github_compares_commits_in_place_of_a_clone(auditor, company, github):
     assert statuses(report_of(auditor)) == images
 
 
+def test_a_commit_without_a_common_ancestor_is_unmerged(auditor, company, github):
+    server, commits = github
+    message = f"No common ancestor between {commits['main']} and {commits['feature']}."
+    server.order("/repos/my-org/orders/compare/*", status=404, message=message, times=99)
+    company.run(image := company.build(commits["feature"]))
+    assert statuses(report_of(auditor)) == {image: "fail"}
+
+
 def test_an_outage_of_the_comparison_is_no_improvement(auditor, company, github):
     server, commits = github
     server.order(f"/repos/my-org/orders/compare/{commits['main']}...{commits['feature']}", status=500, times=99)

@@ -8,7 +8,7 @@ from itertools import islice
 
 from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.github.api import encode_path
-from auditor.collectors.github.comparisons import IS_CONTAINED, build_comparison
+from auditor.collectors.github.comparisons import IS_CONTAINED, UNRELATED, build_comparison
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository
 from auditor.collectors.github.rules import rulesets
@@ -89,7 +89,7 @@ class Ancestry:
         try:
             return IS_CONTAINED[self._repository.get(path, needs=NEEDS).value["status"]]
         except RequestError as error:
-            if error.message.startswith("No common ancestor"):
+            if error.message.startswith(UNRELATED):
                 return False
             raise
 
