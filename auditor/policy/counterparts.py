@@ -14,7 +14,7 @@ from typing import NamedTuple
 from msgspec import UNSET
 
 from auditor.analysis.extents import Extent, exceeds, measure
-from auditor.analysis.readiness.rendered_objects import ChartObject, find_rendered, is_other_stage
+from auditor.analysis.readiness.rendered_objects import ChartObject, find_rendered, is_cluster_of_other_stage
 from auditor.model.evidence import Evidence
 from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
 from auditor.model.ids import join_id, resource_id, split_id
@@ -102,7 +102,7 @@ def _list_keys(
     is_digest = running.control == _RUNNING_BY_DIGEST
     control, cluster = _MANIFEST_BY_DIGEST if is_digest else running.control, running.container
     yield control, running.subject
-    if cluster not in evidence.cluster and not is_other_stage(cluster, evidence):
+    if cluster not in evidence.cluster and not is_cluster_of_other_stage(cluster, evidence):
         yield control, UNNAMED_CLUSTER + running.subject.removeprefix(cluster)
     identity, part = split_id(running.subject)
     if identity in rendered:

@@ -35,7 +35,7 @@ def find_rendered(evidence: Evidence) -> dict[str, list[ChartObject]]:
             by_name[name].append(_describe(evidence, variant, chart, name))
     for identity in (*live.workload, *live.rollout) if by_name else ():
         name = "/".join(identity.split("/")[-2:])
-        if name not in by_name or is_other_stage(container_of(identity, evidence.containers), evidence):
+        if name not in by_name or is_cluster_of_other_stage(container_of(identity, evidence.containers), evidence):
             continue
         rollout = live.rollout.get(identity)
         workload = live.workload.get(identity.removesuffix(name) + ((rollout.target if rollout else "") or name))
@@ -52,7 +52,7 @@ def find_rendered(evidence: Evidence) -> dict[str, list[ChartObject]]:
     return found
 
 
-def is_other_stage(cluster: str, evidence: Evidence) -> bool:
+def is_cluster_of_other_stage(cluster: str, evidence: Evidence) -> bool:
     """Return whether a running cluster, such as `staging`, is not the one that the files for production describe."""
     return cluster not in evidence.cluster and names_other_environment(cluster)
 
