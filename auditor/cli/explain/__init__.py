@@ -12,7 +12,7 @@ import click
 from msgspec.structs import replace
 
 from auditor.analysis.change_waivers import list_companions
-from auditor.analysis.joined_findings import list_both_sides
+from auditor.analysis.joined_findings import join_sides, list_both_sides
 from auditor.api.problems import describe_label, find_problem, find_question, may_name_question
 from auditor.api.runtime import Runtime, current_folder
 from auditor.cli import common, options, terminal
@@ -210,6 +210,7 @@ def _explain_results(audit: Audit, location: _Location | None, subject: str, wai
             return _list_subjects(report, identity, subject, results)
     if waiver:
         return _print_waivers(report, results)
+    report, results = _join_results(report, results)
 
     row = (
         next((row for row in services.rows(report) if [row.result.key] == [each.key for each in results]), None)
@@ -224,6 +225,18 @@ def _explain_results(audit: Audit, location: _Location | None, subject: str, wai
     print_references(report, results)
     terminal.print_lines(describe_production(production, results))
     return 0
+
+
+def _join_results(report: Report, results: list[Result]) -> tuple[Report, list[Result]]:
+    """Return the report and the results with one finding for a defect of both the files and a cluster. If only the side
+    of the cluster is requested, it stays complete."""
+    keys = {result.key for result in results}
+    others = [side for result in results for finding in result.findings for side in finding.same_as or ()]
+    if not others or any(side.aspect == "design" and side.key not in keys for side in others):
+        return report, results
+    report = join_sides(report)
+    shown = {result.key: result for result in report.results}
+    return report, [shown[result.key] for result in results if result.key in shown]
 
 
 def _may_name_service(name: str, runtime: Runtime, *, is_local: bool) -> bool:

@@ -122,6 +122,16 @@ def test_code_scanning_receives_the_same_alerts_as_the_file_has(lay, monkeypatch
     assert outcome.text == api.render(report, "sarif-github").decode()
 
 
+def test_explain_shows_a_defect_of_both_sides_once(auditor, lay):
+    lay(pages(), pages())
+    for arguments in ([ROLLOUTS, "pages"], ["apps/pages.yaml:1"]):
+        text = auditor("explain", *arguments).out
+        assert text.count("No Rollout or Canary manages") == 1
+        assert "apps/pages.yaml:1" in text
+        assert "kubectl get deployment pages -n prod" in text
+    assert "without a digest" in auditor("explain", RUNNING, "pages").out
+
+
 def test_the_json_keeps_the_result_of_each_side(lay):
     report = auditing.judge(lay(pages(), pages(sidecar="ghcr.io/my-org/proxy:2")))
     assert json_format.decode(api.render(report, "json")) == report
