@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from itertools import dropwhile
 
 from auditor.analysis.reconciliation.exemptions import list_migrating, list_words
-from auditor.analysis.steps.commands.launchers import LAUNCHERS
+from auditor.analysis.steps.commands.launcher_names import LAUNCHERS
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.tools.declared import skip_interpreter
 from auditor.analysis.tools.loading import find_program

@@ -3,13 +3,13 @@
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
+from auditor.analysis.steps.commands.launcher_names import LAUNCHERS
 from auditor.analysis.tools.loading import has_trait, list_words
 from auditor.analysis.vocabulary.purposes import names_deployment
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "launchers.yaml")
-LAUNCHERS = sorted(launcher.split() for launcher in _LISTS.words("launchers"))
 _OPTIONS = _LISTS.words("launcher_options")
 _PACKAGE_PROGRAMS = _LISTS.words("package_programs")
 _PROGRAM_OF_PACKAGE = _LISTS.mapping("program_of_package")
