@@ -210,6 +210,8 @@ class PodImage(Struct, frozen=True, kw_only=True):
     image: str
     digest: str
     pod: str
+    labels: dict[str, str]
+    """The labels of `pod`. The recorded responses of earlier releases can lack them."""
     pods: int
     at: At
 

@@ -52,7 +52,7 @@ def _decide(container: RunningContainer, build: RunningCommit | None) -> tuple[C
         (container.role == "ephemeral", "unexplained", "It is an ephemeral container."),
         (source == "no_owner" and not own, "unexplained", "Its Pod has no owner, and no manifest defines it."),
         (source == "injected" and not own, "third_party", "A webhook of the same publisher injects it."),
-        (source == "unknown", "not_traced", "It is in no template, and the webhooks could not be read."),
+        (source == "unknown", "not_traced", "It is in no template, and it is unknown whether a webhook injects it."),
         (source == "added", "unexplained", "It is in no template, and no webhook explains it."),
         (source == "edited", "differs", f"Its template has `{expected}`."),
         (source == "manual" and not is_merged and not expected, "unexplained", "Its CronJob has no such container."),

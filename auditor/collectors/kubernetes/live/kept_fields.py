@@ -12,7 +12,7 @@ from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.live import containers, delivery_fields, roles
 from auditor.collectors.kubernetes.live.config_maps import select_settings
 from auditor.collectors.kubernetes.live.field_rules import Rule, fields, keep, keep_without_secrets, select, withhold
-from auditor.collectors.kubernetes.live.pods import GENERATION, INSTANTIATE, REVISION_LABELS, owner_of
+from auditor.collectors.kubernetes.live.pods import GENERATION, INSTANTIATE, owner_of
 from auditor.collectors.kubernetes.policy_kind import PolicyKind
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
 from auditor.collectors.kubernetes.resources import RBAC
@@ -61,7 +61,7 @@ _CONTROLLER = fields(
 _STATUS = fields("name imageID", {"state.running": {}})
 _STATUSES = {"status.initContainerStatuses status.containerStatuses status.ephemeralContainerStatuses": _STATUS}
 _POD = _object("status.phase", {"spec": _POD_SPEC}, _STATUSES)
-_OWNED_POD = fields(_IDENTITY, {"spec": _IMAGES, "metadata.labels": dict.fromkeys(REVISION_LABELS, keep)}, _STATUSES)
+_OWNED_POD = fields(_IDENTITY, "metadata.labels status.phase", {"spec": _IMAGES}, _STATUSES)
 _REVISION = fields(_IDENTITY, {"spec.template.spec": _IMAGES, "metadata.annotations": {INSTANTIATE: keep}})
 
 

@@ -8,12 +8,13 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests
+from auditor.analysis.readiness.footprint import name_image
 from auditor.collectors.kubernetes import OtherFacts
 from auditor.collectors.kubernetes.collecting import is_production
 from auditor.collectors.kubernetes.gitops.origins import image_input
 from auditor.collectors.kubernetes.ownership import Ownership
 from auditor.collectors.kubernetes.synced.git_images import GitImages
-from auditor.collectors.kubernetes.synced.pod_sources import Cluster, Pods
+from auditor.collectors.kubernetes.synced.pod_sources import PRIMARY, Cluster, Pods
 from auditor.collectors.kubernetes.synced.production import Production
 from auditor.collectors.kubernetes.synced.releases import Releases
 from auditor.collectors.kubernetes.synced.running import Running, RunningDeliveries
@@ -22,7 +23,7 @@ from auditor.collectors.kubernetes.workloads import find_unread_pods
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.containers import RUNNING_CONTAINERS, RunningContainer, RunningContainers
 from auditor.model.facts.kubernetes import DeployedInput, Workload
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import container_of
 
 
@@ -48,7 +49,10 @@ class Containers:
 
     def list_facts(self, readings: Mapping[str, Manifests]) -> Iterator[tuple[str, RunningContainers] | Gap]:
         """Yield the fact of each workload that runs a container or differs from Git, and gaps for unread Pods."""
-        clusters = {name: Cluster(it, Ownership(name, self._context, it).is_own) for name, it in readings.items()}
+        declared = self._context.scope.production.images
+        clusters = {
+            name: Cluster(it, Ownership(name, self._context, it).is_own, declared) for name, it in readings.items()
+        }
         for name in (each for each in readings if is_production(each, self._context.scope)):
             unread = (each for each in readings[name].unread if each.unlisted_resource == ("", "Pod"))
             yield from (each.gap(RUNNING_CONTAINERS, name) for each in unread)
@@ -61,17 +65,26 @@ class Containers:
     def _describe(
         self, identity: str, workload: Workload, cluster: Cluster
     ) -> Iterator[tuple[str, RunningContainers] | Gap]:
-        pods, delivery = Pods(cluster, identity, workload), self._deliveries.get(identity)
-        found = [self._compare(identity, workload, each, pods) for each in pods.list_containers()]
+        pods = Pods(cluster, identity, workload)
+        found, defined = list(pods.list_containers()), identity
+        is_primary = (workload.namespace, workload.kind, workload.name) in cluster.primaries
+        if is_primary and identity.removesuffix(PRIMARY) in self._others.workloads:
+            # Flagger's copy keeps an earlier template of its target until a canary succeeds.
+            defined = identity.removesuffix(PRIMARY)
+            found = [replace(each, source="earlier") if each.source == "template" else each for each in found]
+        delivery = self._deliveries.get(defined)
+        found = [self._compare(defined, self._others.workloads[defined], each, pods) for each in found]
         # An edited template is reported before its first Pod starts, as with a CronJob.
         found = [each for each in found if each.pods or each.in_git == "other"]
         if delivery and self._releases.is_unreviewed(delivery):
             found = [replace(each, in_git="unmerged", commit=UNSET) for each in found if each.pods]
-        elif identity in self._removed:
+        elif defined in self._removed:
             found = [replace(each, in_git="removed", commit=UNSET) for each in found]
         unread = find_unread_pods(workload.kind, workload.namespace, cluster.manifests)
-        if any(each.source == "unknown" for each in found):
-            unread = cluster.unread_webhooks
+        if unknown := [each for each in found if each.source == "unknown"]:
+            unread = cluster.unread_webhooks or unread
+            if cluster.unread_webhooks is None:
+                yield _ask_about_injection(identity, unknown, pods.name_external_webhooks())
         if unread is not None:
             yield unread.gap(RUNNING_CONTAINERS, identity)
         if found:
@@ -88,6 +101,9 @@ class Containers:
         delivery = self._deliveries.get(identity)
         if container.source == "no_owner" and (delivery or identity in self._others.written):
             container = replace(container, source="template")
+        if container.source == "no_owner" and not container.own and _has_own_container(workload):
+            source = pods.explain_addition(container.image)
+            return container if source == "added" else replace(container, source=source)
         match = self._production.find_definition(delivery) if delivery else None
         if delivery is None or match is None:
             expected = self._find_in_manifest(identity, container, pods)
@@ -96,7 +112,7 @@ class Containers:
         expected = match.files.find_expected(workload, container, self._images(delivery), files)
         if expected is None:
             return container
-        if not expected.image and pods.is_injected(container.image):  # a webhook can also change templates
+        if not expected.image and pods.is_injected_in_template(container.image):
             return replace(container, source="injected")
         expected = expected._replace(allows_any_version=expected.allows_any_version or match.is_updated)
         return self._git.compare(container, expected, pods, delivery, files)
@@ -112,3 +128,19 @@ class Containers:
             if pods.is_same(each.image, container.image) or (each.own and not container.own):
                 return Expected(each.image, each.at, [image_input(each.image, each.at)], allows_any_version=True)
         return None
+
+
+def _has_own_container(workload: Workload) -> bool:
+    return any(each.own and each.role == "container" for each in workload.containers)
+
+
+def _ask_about_injection(identity: str, containers: list[RunningContainer], webhooks: list[str]) -> Gap:
+    """Return the gap for containers that only webhooks outside of the cluster can explain."""
+    images = sorted({name_image(each.image) for each in containers})
+    reason = (
+        f"It is unknown whether a webhook outside of the cluster (`{'`, `'.join(webhooks)}`) "
+        f"injects `{'`, `'.join(images)}`."
+    )
+    hint = "If the webhook does not inject one of these images, delete the Pod."
+    at, code, values = containers[0].at, "kubernetes.external-webhook", (*webhooks, *images)
+    return gap_at(at, RUNNING_CONTAINERS, identity, reason, code, values=values, hint=hint, hint_type="edit")

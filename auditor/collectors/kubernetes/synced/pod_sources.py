@@ -1,6 +1,6 @@
 """Finds where the containers of a workload come from: its template, an earlier revision, a webhook, or nothing."""
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from posixpath import dirname
 from typing import NamedTuple
@@ -11,21 +11,27 @@ from auditor.analysis.kubernetes.objects import ManifestGap, Manifests, Object, 
 from auditor.analysis.kubernetes.pods import list_containers
 from auditor.analysis.kubernetes.values import items
 from auditor.analysis.readiness.footprint import name_image
+from auditor.analysis.scope.declared import matches_images
+from auditor.analysis.scope.first_party import is_mirrored
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, match_labels
-from auditor.collectors.kubernetes.live.pods import GENERATION
+from auditor.collectors.kubernetes.live.pods import GENERATION, REVISION_LABELS
 from auditor.collectors.kubernetes.namespaces import labels_of
-from auditor.collectors.kubernetes.workloads import is_same_image, pod_path_of
+from auditor.collectors.kubernetes.workloads import is_mirror_of, is_same_image, pod_path_of
 from auditor.model.facts.containers import ContainerSource, RunningContainer
 from auditor.model.facts.kubernetes import Workload
 from auditor.model.record import group_by
 from auditor.readers.text.images import split
 from auditor.readers.text.yaml import Node
 
+PRIMARY = "-primary"
 _WEBHOOKS = "MutatingWebhookConfiguration"
+_NO_PUBLISHERS = frozenset({"", "docker.io/library"})
+"""Docker Hub's official images include shells, so they identify no publisher."""
 
 
 class _Webhook(NamedTuple):
     node: Node
+    resources: set[str]
     publishers: set[str]
     """The publishers of the images that run in the namespace of its service."""
 
@@ -33,8 +39,16 @@ class _Webhook(NamedTuple):
 class Cluster:
     """The objects of a running cluster that explain its Pods."""
 
-    def __init__(self, manifests: Manifests, is_own: Callable[[str], bool]) -> None:
+    def __init__(self, manifests: Manifests, is_own: Callable[[str], bool], declared: Sequence[str]) -> None:
         self.manifests, self.is_own = manifests, is_own
+        self.declared = declared
+        """The patterns in `scope.production.images`."""
+        self.primaries = {
+            (obj.namespace, obj.node.text_at("spec", "targetRef", "kind"), f"{name}{PRIMARY}")
+            for obj in manifests.objects
+            if obj.is_a("flagger.app", "Canary") and (name := obj.node.text_at("spec", "targetRef", "name"))
+        }
+        """Namespace, kind and name of the copies that Flagger creates of the targets of its Canaries."""
         self.objects = {(obj.namespace, obj.kind, obj.name): obj for obj in manifests.objects}
         kinds = (_WEBHOOKS, "Namespace", "Deployment")
         self.unread_webhooks: ManifestGap | None = next(
@@ -43,18 +57,17 @@ class Cluster:
 
     @cached_property
     def webhooks(self) -> list[_Webhook]:
-        """Return the webhooks that can change a Pod."""
+        """Return the mutating webhooks."""
         by_namespace = group_by(self.manifests.objects, lambda obj: obj.namespace)
         found = []
         for node in (
             it for obj in by_namespace.get("", ()) if obj.kind == _WEBHOOKS for it in items(obj.node, "webhooks")
         ):
             resources = {each.text for rule in items(node, "rules") for each in rule.children("resources")}
-            if not resources.isdisjoint({"pods", "*", "*/*"}):
-                beside = by_namespace.get(node.text_at("clientConfig", "service", "namespace"), ())
-                images = (each.node.text_at("image") for obj in beside for each in list_containers(obj.kind, obj.node))
-                # Docker Hub's official images include shells, so they identify no publisher.
-                found.append(_Webhook(node, set(map(_name_publisher, images)) - {"", "docker.io/library"}))
+            namespace = node.text_at("clientConfig", "service", "namespace")
+            beside = by_namespace.get(namespace, ()) if namespace else ()
+            images = (each.node.text_at("image") for obj in beside for each in list_containers(obj.kind, obj.node))
+            found.append(_Webhook(node, resources, set(map(_name_publisher, images)) - _NO_PUBLISHERS))
         return found
 
 
@@ -100,32 +113,50 @@ class Pods:
         (_, tag, digest), (_, found_tag, found_digest) = split(expected), split(found)
         if digest or not self._webhooks:
             return False
+        is_resolved = bool(found_digest) and not found_tag
         if name_image(expected) == name_image(found):
-            return bool(found_digest) and not found_tag
-        is_mirrored = name_image(found).endswith(f"/{name_image(expected).partition('/')[2]}") and tag == found_tag
-        return is_mirrored and not self._cluster.is_own(
-            expected
-        )  # anyone can publish the same path in another registry
+            return is_resolved
+        # Anyone can publish the same path in another registry.
+        may_move = not self._cluster.is_own(expected) or matches_images(self._cluster.declared, found)
+        return (
+            may_move and is_mirror_of(expected, found) and (is_resolved or (tag or "latest") == (found_tag or "latest"))
+        )
 
-    def is_injected(self, image: str) -> bool:
-        """Return whether a webhook selects the Pods, and runs an image of the same publisher."""
-        return any(_name_publisher(image) in each.publishers for each in self._webhooks)
+    def is_injected_in_template(self, image: str) -> bool:
+        """Return whether a webhook selects the workload or its Pods, and runs an image of the same publisher."""
+        labels = _read_labels(self.obj.node if self.obj else None)
+        of_workload = self._select(f"{self._workload.kind.lower()}s", labels)
+        return _has_publisher(image, of_workload) or _has_publisher(image, self._webhooks)
+
+    def explain_addition(self, image: str, pod: PodImage | None = None) -> ContainerSource:
+        """Return where a container comes from that is in no template."""
+        webhooks = self._list_webhooks([pod]) if pod else self._webhooks
+        if _has_publisher(image, webhooks):
+            return "injected"
+        may_inject = any(map(_is_external, webhooks)) and _name_publisher(image) not in _NO_PUBLISHERS
+        return "unknown" if may_inject or self._cluster.unread_webhooks else "added"
+
+    def name_external_webhooks(self) -> list[str]:
+        """Return the names of the webhooks that select the Pods, and run outside of the cluster."""
+        return sorted({each.node.text_at("name") for each in self._webhooks if _is_external(each)})
 
     def _describe(self, pod: PodImage) -> RunningContainer:
-        is_own = self._cluster.is_own
+        is_own, images = self._cluster.is_own, self.list_images(pod.name)
         source, expected = self._find_source(pod)
+        originals = [each for each in images if self.is_same(each, pod.image) and is_mirror_of(each, pod.image)]
+        own = is_own(pod.image) and (pod.image in images or all(map(is_own, originals)))
         return RunningContainer(
             name=pod.name,
             role=pod.role,
             image=pod.image,
             digest=pod.digest,
-            own=is_own(pod.image),
+            own=own,
             pods=pod.pods,
             pod=pod.pod,
             at=pod.at,
             source=source,
             expected=expected,
-            replaces="" if is_own(pod.image) else next(filter(is_own, self.list_images(pod.name)), ""),
+            replaces="" if own else next(filter(is_own, images), ""),
         )
 
     def _find_source(self, pod: PodImage) -> tuple[ContainerSource, str]:
@@ -144,22 +175,30 @@ class Pods:
             if not self.is_same(revision.images[pod.name], pod.image):
                 return "edited", revision.images[pod.name]
             return ("manual", expected) if revision.is_manual else ("earlier", "")
-        if not expected and self.is_injected(pod.image):
+        addition = None if expected else self.explain_addition(pod.image, pod)
+        if addition == "injected":
             return "injected", ""
         has_unread_template = not revision.images if revision else _is_outdated(pod, self.obj)
         if has_unread_template:
             return "earlier", ""
-        if expected:
-            return "edited", expected
-        return ("unknown" if self._cluster.unread_webhooks else "added"), ""
+        return (addition, "") if addition else ("edited", expected)
 
     @cached_property
     def _webhooks(self) -> list[_Webhook]:
-        """Return the webhooks that select the Pods."""
+        """Return the webhooks that select the template or any Pod."""
+        return self._list_webhooks(self._pods)
+
+    def _list_webhooks(self, pods: Sequence[PodImage]) -> list[_Webhook]:
+        """Return the webhooks that select these Pods. The template counts too, because a webhook can change labels."""
+        template = self.obj.node.get(*(pod_path_of(self.obj) or ())[:-1]) if self.obj else None
+        known = (each.labels for each in pods if each.labels.keys() - REVISION_LABELS)
+        distinct = dict.fromkeys(tuple(each.items()) for each in (_read_labels(template), *known))
+        return list({id(each): each for labels in distinct for each in self._select("pods", dict(labels))}.values())
+
+    def _select(self, resource: str, labels: dict[str, str]) -> list[_Webhook]:
+        """Return the webhooks that select an object with these labels in the namespace of the workload."""
         name = self._workload.namespace
         namespace = self._cluster.objects.get(("", "Namespace", name))
-        template = self.obj.node.get(*(pod_path_of(self.obj) or ())[:-1]) if self.obj else None
-        labels = {key: node.text for key, node in template.pairs("metadata", "labels")} if template else {}
         views = {
             "namespaceSelector": NamespaceView(name, False, labels_of(namespace) if namespace else {}, bool(namespace)),
             "objectSelector": NamespaceView("", False, labels, complete=True),
@@ -167,8 +206,31 @@ class Pods:
         return [
             each
             for each in self._cluster.webhooks
-            if all(match_labels(selector, view).high for key, view in views.items() if (selector := each.node.get(key)))
+            if not each.resources.isdisjoint({resource, "*", "*/*"})
+            and all(
+                match_labels(selector, view).high for key, view in views.items() if (selector := each.node.get(key))
+            )
         ]
+
+
+def _read_labels(node: Node | None) -> dict[str, str]:
+    return {key: value.text for key, value in node.pairs("metadata", "labels")} if node else {}
+
+
+def _is_external(webhook: _Webhook) -> bool:
+    return bool(webhook.node.text_at("clientConfig", "url"))
+
+
+def _has_publisher(image: str, webhooks: Sequence[_Webhook]) -> bool:
+    """Return whether a webhook runs an image of the same publisher. Another one can move the image to a mirror."""
+    publishers = {publisher for each in webhooks for publisher in each.publishers}
+    name = name_image(image)
+    if len(webhooks) > 1 and is_mirrored(name):
+        folders = name.split("/")[1:]
+        paths = ("/".join(folders[start:]) for start in range(1, len(folders)))
+        if any(is_mirror_of(f"{publisher}/{path}", image) for path in paths for publisher in publishers):
+            return True
+    return _name_publisher(image) in publishers
 
 
 def _is_outdated(pod: PodImage, obj: Object) -> bool:
