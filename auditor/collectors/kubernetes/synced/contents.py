@@ -16,7 +16,7 @@ from auditor.collectors.kubernetes.updaters.update import Objects
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.kubernetes import Applied, ImageUpdate
 
-PERMANENT_KINDS = frozenset({"Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"})
+_PERMANENT_KINDS = frozenset({"Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"})
 """Kinds of workloads that exist as long as Git has them. Kubernetes can delete a Job."""
 
 
@@ -53,7 +53,7 @@ class Contents:
         may_be_new = status.state == "pending" and not self._production.list_files(delivery)
         if status.state is None or may_be_new or delivery.is_remote:
             return
-        kinds = PERMANENT_KINDS.difference(
+        kinds = _PERMANENT_KINDS.difference(
             each.unlisted_resource[1] for each in self._clusters[delivery.cluster].unread
         )
         namespaces, at = self._production.namespaces.get(delivery, ()), match.obj.at() if match else status.at

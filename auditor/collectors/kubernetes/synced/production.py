@@ -43,11 +43,6 @@ class Production:
         """Return the object in the files that defines or generates a delivery."""
         return self.matches.get(running.parent if running.parent and running.is_generated else running)
 
-    def has_other_content(self, running: Running) -> bool:
-        """Return whether a delivery or its ApplicationSet has another address, revision or override than its file."""
-        matches = filter(None, (self.matches.get(running), self.find_definition(running)))
-        return any(each.changes_content for match in matches for each in match.differences or ())
-
     def list_files(self, running: Running) -> set[str]:
         """Return the folders and files that a delivery applies, according to its definition."""
         match = self.find_definition(running)
