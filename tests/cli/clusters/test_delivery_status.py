@@ -2,6 +2,7 @@
 
 import copy
 import json
+from datetime import datetime, timedelta
 
 import pytest
 
@@ -188,6 +189,17 @@ def test_without_a_history_the_last_operation_shows_an_edit(audit, company):
     company.pay["status"]["sync"]["status"] = company.pay["status"]["resources"][0]["status"] = "OutOfSync"
     results = audit()
     assert (status_of(results, MERGED, PAY), status_of(results, IN_SYNC, PAY)) == ("pass", "fail")
+
+
+@pytest.mark.parametrize(("started", "finished", "status"), [(-1, 2, ""), (0, 0, ""), (-1, 0, "fail")])
+def test_a_comparison_from_before_the_sync_shows_no_edit(audit, company, started, finished, status):
+    compared = datetime.fromisoformat(company.pay["status"]["reconciledAt"])
+    company.pay["status"]["operationState"] = {"phase": "Succeeded"} | {
+        key: f"{compared + timedelta(seconds=seconds):%Y-%m-%dT%H:%M:%SZ}"
+        for key, seconds in (("startedAt", started), ("finishedAt", finished))
+    }
+    company.pay["status"]["sync"]["status"] = company.pay["status"]["resources"][0]["status"] = "OutOfSync"
+    assert status_of(audit(), IN_SYNC, PAY) == status
 
 
 def test_without_a_history_a_changed_source_is_no_edit(audit, company):

@@ -6,6 +6,7 @@ To record situations: `python -m tests.controllers.deliveries.situations [NAME..
 import subprocess
 import sys
 import tempfile
+import time
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -274,6 +275,7 @@ def edited_image(company: Company) -> None:
 def edited_replicas(company: Company) -> None:
     """Only Argo CD reports this edit, because `auditor` does not compare numbers of Pods."""
     _start(company)
+    time.sleep(1)  # a comparison in the second in which the sync started can be from before the sync
     company.production.patch(manifests.create_workload(RELEASED), {"spec": {"replicas": 2}})
     company.refresh("OutOfSync")
 

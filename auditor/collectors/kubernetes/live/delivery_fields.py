@@ -77,7 +77,7 @@ _APPLICATION = fields(
 _SYNCED = fields("revision revisions", {"source sources": fields("chart", {"repoURL": _keep_address})})
 _APPLICATION_STATUS = fields(
     f"controllerNamespace reconciledAt sync.status sync.revision sync.revisions {SOURCE_CHANGED}",
-    "operationState.phase operationState.operation.sync.dryRun",
+    "operationState.phase operationState.startedAt operationState.finishedAt operationState.operation.sync.dryRun",
     {
         "history operationState.syncResult": _SYNCED,
         "operationState.operation.sync.manifests operationState.operation.sync.resources": withhold,

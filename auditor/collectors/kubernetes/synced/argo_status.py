@@ -59,7 +59,7 @@ def _read_syncs(obj: Object, status: Node) -> Status:
         return Status(state="synced", at=at, revisions=revisions, matched=matched)
     completed = syncs[-1] if phase in {"", "Succeeded"} else syncs[0]
     wanted, applied = ([it.text for it in _list_revisions(each)] for each in (comparison, completed))
-    if is_changing or wanted != applied:
+    if is_changing or wanted != applied or _is_compared_before_sync(status):
         return Status(state="pending", at=at, revisions=revisions, is_changing=is_changing)
     edited = (each for each in items(status, "resources") if each.text_at("status") == "OutOfSync")
     objects = [Listed(*map(each.text_at, Listed._fields)) for each in edited]
@@ -74,6 +74,13 @@ def _explain_unusable(status: Node, read_at: str) -> str:
     except ValueError, TypeError:
         return "it does not show when Argo CD compared it with its source"
     return "Argo CD has not compared it with its source for more than an hour" if age > STALE_AFTER else ""
+
+
+def _is_compared_before_sync(status: Node) -> bool:
+    """Return whether the comparison can be older than the end of the last operation. Argo CD then compares again."""
+    compared = status.text_at("reconciledAt")
+    started, finished = (status.text_at("operationState", key) for key in ("startedAt", "finishedAt"))
+    return compared < finished or compared == started  # all are in UTC, and in whole seconds
 
 
 def _is_dry_run(status: Node) -> bool:
