@@ -12,6 +12,7 @@ from tests.cli.clusters.delivered_company import (
     IN_SYNC,
     MATCHES,
     MERGED,
+    OTHER_DIGEST,
     PAY,
     REMOTE,
     Company,
@@ -171,6 +172,27 @@ def test_a_workload_that_left_the_inventory_is_a_finding(audit, company, failure
     assert (status_of(audit(), ACCOUNTED, MAIL) == "fail") == (status == "fail")
 
 
+@pytest.mark.parametrize(
+    ("ready", "is_edited", "expected"),
+    [("Unknown", False, ("pass", "")), ("False", False, ("pass", "unknown")), ("Unknown", True, ("fail", ""))],
+    ids=["fetching", "failing", "edited"],
+)
+def test_a_source_that_is_not_ready_leaves_a_release_pending(audit, company, ready, is_edited, expected):
+    delivery, source = kustomization(), flux("GitRepository", {"url": REMOTE})
+    source["status"]["conditions"][0]["status"] = ready
+    save(company.folder / "flux/mail.yaml", *({**each, "status": {}} for each in (delivery, source)))
+    save(company.folder / "mail/app.yaml", deployment("prod/mail", f"ghcr.io/my-org/mail{DIGEST}"))
+    delivery["status"]["lastAppliedRevision"] = f"main@sha1:{company.commit()}"
+    save(company.folder / "mail/app.yaml", deployment("prod/mail", f"ghcr.io/my-org/mail{OTHER_DIGEST}"))
+    company.commit()
+    deliver(company, delivery, source)
+    if is_edited:
+        company.workloads["mail"]["spec"]["template"]["spec"]["containers"][0]["image"] = "ghcr.io/my-org/mail:try"
+    company.others += revision(company.workloads["mail"])
+    results = audit()
+    assert (status_of(results, ACCOUNTED, MAIL), status_of(results, IN_SYNC, KUSTOMIZATION)) == expected
+
+
 # Argo CD
 
 
@@ -182,6 +204,18 @@ def remove_history(application, commit, **operation):
         "operation": {"sync": operation},
         "syncResult": result,
     }
+
+
+@pytest.mark.parametrize(("is_merged", "status"), [(True, "pass"), (False, "fail")])
+def test_an_unknown_state_leaves_only_a_merged_release_pending(audit, company, unmerged, is_merged, status):
+    company.pay["status"] |= {
+        "sync": {"status": "Unknown"},
+        "history": [{"revision": company.first if is_merged else unmerged}],
+    }
+    save(company.folder / "pay/app.yaml", deployment("prod/pay", f"ghcr.io/my-org/pay{OTHER_DIGEST}"))
+    company.commit()
+    company.others += revision(company.workloads["pay"])
+    assert status_of(audit(), ACCOUNTED, "default/prod/Deployment/pay") == status
 
 
 def test_without_a_history_the_last_operation_shows_an_edit(audit, company):

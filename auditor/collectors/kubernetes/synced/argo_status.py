@@ -31,7 +31,7 @@ def read_status(obj: Object, read_at: str) -> Status:
             return found
         return Status(state="suspended", at=obj.at(skipped), revisions=found.revisions, claimed=found.claimed)
     if reason := _explain_unusable(status, read_at):
-        return Status(state=None, at=obj.at(status), reason=reason, hint=_REFRESH.format(obj.name))
+        return found.make_unknown(obj.at(status), reason, _REFRESH.format(obj.name))
     return found
 
 

@@ -47,9 +47,10 @@ def read_status(delivery: Running, charts: Mapping[str, Object]) -> Status:
     if _get_condition(obj, "Ready") is None:
         return Status(state=None, at=at, reason="Flux has not reconciled it", hint=hint)
     # A HelmRepository for a registry has no status.
-    if failing := next((it for it in sources if it.kind != "HelmRepository" and not _is_true(it, "Ready")), None):
+    unready = [each for each in sources if each.kind != "HelmRepository" and not _is_true(each, "Ready")]
+    if failing := next((each for each in unready if applied is None or not _is_fetching(each)), None):
         reason = f"its {failing.kind} `{failing.name}` is not ready"
-        return Status(state=None, at=at, reason=reason, hint=_CHECK.format(failing.namespace))
+        return (applied or Status(state=None, at=at)).make_unknown(at, reason, _CHECK.format(failing.namespace))
     if applied is None:
         return Status(state=None, at=at, reason="it names no commit of an existing GitRepository", hint=hint)
     is_current = obj.node.text_at("status", "observedGeneration") == obj.node.text_at("metadata", "generation")
@@ -58,7 +59,7 @@ def read_status(delivery: Running, charts: Mapping[str, Object]) -> Status:
         return replace(applied, state="pending", is_changing=not is_current or obj.kind == "HelmRelease")
     if _is_true(obj, "Drifted"):
         return replace(applied, state="edited", at=obj.at(_get_condition(obj, "Drifted")))
-    return applied
+    return replace(applied, state="pending") if unready else applied
 
 
 def _read_applied(obj: Object, sources: list[Object], charts: Mapping[str, Object]) -> Status | None:
@@ -134,6 +135,11 @@ def _list_commits(url: str, revisions: Mapping[str, At]) -> list[Revision]:
 
 def _get_condition(obj: Object, name: str) -> Node | None:
     return next((each for each in items(obj.node, "status", "conditions") if each.text_at("type") == name), None)
+
+
+def _is_fetching(source: Object) -> bool:
+    """Return whether a source is building the artifact of a new revision. After a failure, `Ready` is false."""
+    return text_of(_get_condition(source, "Ready"), "status") == "Unknown"
 
 
 def _is_true(obj: Object, name: str) -> bool:

@@ -7,6 +7,8 @@ from itertools import product
 from os.path import relpath
 from pathlib import Path
 
+from msgspec.structs import replace
+
 from auditor.analysis.kubernetes.objects import Manifests
 from auditor.collectors.kubernetes.gitops.commit_paths import CommitPaths
 from auditor.collectors.kubernetes.live.delivery_fields import ARGO
@@ -75,6 +77,8 @@ class Releases:
         """Return the checkouts and commits that a delivery has applied, None if they do not determine what runs."""
         status = self.get_status(delivery)
         revisions = status.matched or status.revisions
+        if status.state is None and self._commits.is_unreviewed(replace(status, revisions=revisions)):
+            return []  # no other finding reports this commit, so it explains no difference
         checkouts = self._commits.list_checkouts(revisions)
         has_other_sources = not checkouts or len(checkouts) < len(revisions)  # such as a new version of a chart
         is_open = status.is_changing or (status.state == "pending" and has_other_sources)

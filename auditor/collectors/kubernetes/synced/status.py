@@ -27,10 +27,16 @@ class Status(Struct, frozen=True, kw_only=True):
     claimed: list[Revision] = []
     """Commits that the status names, although the cluster can have other content. They can give a finding, but no pass."""
     matched: list[Revision] = []
-    """The later commits in which the controller has found nothing to apply. Empty if there are none."""
+    """The later commits in which the controller has found nothing to apply. Empty if there are none. If `state` is None,
+    the last commits that it is known to have applied."""
     objects: list[Listed] = []
     is_changing: bool = False
     """Whether more than a commit can explain a difference: no sync has completed, or the source has changed since."""
     reason: str = ""
     """Why `state` is None, as a clause."""
     hint: str = ""
+
+    def make_unknown(self, at: At, reason: str, hint: str) -> Status:
+        """Return a status without a state. It proves no commit, but a later release can still be pending."""
+        last = self.matched or self.revisions
+        return Status(state=None, at=at, matched=last, reason=reason, hint=hint)
