@@ -283,6 +283,25 @@ def test_an_earlier_revision_differs_if_no_merged_commit_had_its_image(audit, co
     assert states(report) == {("pay", f"{PAY}{OTHER_DIGEST}"): "differs"}
 
 
+@pytest.mark.parametrize(
+    ("text", "image", "state"),
+    [
+        (f"# never deploy {PAY}{OTHER_DIGEST}", f"{PAY}{OTHER_DIGEST}", "differs"),
+        (f"image: {PAY}{OTHER_DIGEST}", f"{PAY}-next{OTHER_DIGEST}", "differs"),
+        (f"{{repository: my-org/old, digest: '{OTHER_DIGEST[1:]}'}}", f"ghcr.io/my-org/old{OTHER_DIGEST}", "reviewed"),
+        ("{replicas: 1, image: 'redis:1'}", f"{PAY}:1", "differs"),
+        ("newTag: '1'", f"{PAY}:1", "not_traced"),
+    ],
+    ids=["comment", "another repository", "renamed repository", "number", "tag"],
+)
+def test_only_an_image_in_a_merged_commit_explains_an_earlier_revision(audit, company, text, image, state):
+    (company.folder / "pay/values.yaml").write_text(text)
+    company.commit()
+    (company.folder / "pay/values.yaml").unlink()
+    company.commit()
+    assert states(audit(*revision(deployment("prod/pay", image)))) == {("pay", image): state}
+
+
 def test_releases_that_the_checkout_lacks_give_no_finding(audit, company):
     company.pay["status"] |= {"sync": {"status": "Synced", "revision": "d" * 40}, "history": [{"revision": "d" * 40}]}
     company.run(f"{PAY}:3")

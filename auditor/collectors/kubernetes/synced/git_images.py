@@ -1,6 +1,7 @@
 """Compares the image of a running container with the one in Git."""
 
-from collections.abc import Collection, Iterator
+import re
+from collections.abc import Iterator
 from functools import cache, cached_property
 from pathlib import Path
 
@@ -9,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.production_branches import ProductionBranches
 from auditor.analysis.readiness.footprint import name_image
-from auditor.collectors.kubernetes.synced.image_history import ImageHistory
+from auditor.collectors.kubernetes.synced.image_history import ImageHistory, Word
 from auditor.collectors.kubernetes.synced.pod_sources import Pods
 from auditor.collectors.kubernetes.synced.releases import Releases, list_names
 from auditor.collectors.kubernetes.synced.running import Running
@@ -18,6 +19,9 @@ from auditor.evidence.context import CollectContext
 from auditor.model.facts.containers import RunningContainer, SourceCommit
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
+
+_TAG_KEY = r"""(?:(?i:tag|appVersion)["']?\s*:|&[\w-]+\s)\s*["']?"""
+"""Matches what precedes a tag that has its own line. `appVersion` is the usual default, and an alias can use an anchor."""
 
 
 class GitImages:
@@ -42,13 +46,15 @@ class GitImages:
             return container
         if same := next((each for each in expected.images if pods.is_same(each.name, container.image)), None):
             uri, container = self._context.sources[same.at.source].uri, replace(container, git_at=same.at)
-            version = split(same.name)[2] or split(same.name)[1]
-            return self._search(container, [uri], [version], delivery)[0] or replace(container, in_git="name")
+            return self._search(container, [uri], _list_forms(same.name, same.name)[:1], delivery)[0] or replace(
+                container, in_git="name"
+            )
         is_updated = expected.allows_any_version and container.source != "manual"
         if is_updated and name_image(container.image) == name_image(expected.image):
             return replace(container, in_git="name")
         other = replace(container, in_git="other", expected=expected.image)
-        found, is_complete = self._search(container, [uri, *sorted(files)], _list_words(container, expected), delivery)
+        uris, forms = [uri, *sorted(files)], _list_forms(container.image, expected.image)
+        found, is_complete = self._search(container, uris, forms, delivery)
         # A chart can change the tag in its values. It does not if a revision had this tag, or the values the running one.
         if expected.is_in_values and not (found or expected.image in pods.list_images(container.name)):
             return container
@@ -66,9 +72,9 @@ class GitImages:
         return other
 
     def _search(
-        self, container: RunningContainer, uris: list[str], words: Collection[str], delivery: Running | None
+        self, container: RunningContainer, uris: list[str], forms: list[list[Word]], delivery: Running | None
     ) -> tuple[RunningContainer | None, bool | None]:
-        """Return the container with a merged commit in which these files have one of the words, None if there is none.
+        """Return the container with a merged commit in which these files have one of the forms, None if there is none.
         Also return whether the whole history was read, None if no merged commit was."""
         place = self._context.place_of(self._context.root / uris[0])
         root, is_complete = place.codeowners_root, None
@@ -77,11 +83,11 @@ class GitImages:
             history = self._histories[root] = self._histories.get(root) or ImageHistory(root)
             for start in self._list_starts(root, delivery):
                 is_complete = history.is_complete(start)
-                for word in filter(None, words):
-                    if (commit := history.find(start, paths, word)) is not None:
+                for words in forms:
+                    if (commit := history.find(start, paths, words)) is not None:
                         branch = self._locate(place.remote, start).branch or ""
                         source = SourceCommit(repository=place.name, commit=commit, branch=branch) if commit else UNSET
-                        is_pinned = word == split(container.image)[2]
+                        is_pinned = words[0].text == split(container.image)[2]
                         return replace(container, in_git="digest" if is_pinned else "name", commit=source), is_complete
         except Unreadable:
             return None, None
@@ -104,10 +110,15 @@ class GitImages:
         return dict(self._branches.list_unmerged_checkouts())
 
 
-def _list_words(container: RunningContainer, expected: Expected) -> list[str]:
-    """Return the texts that show an image in a file. A tag can have its own line, but alone it fits any repository."""
-    name, tag, digest = split(container.image)
-    is_same_repository = name_image(container.image) == name_image(expected.image)
-    if not tag:
-        return [digest or name]
-    return [digest, tag if is_same_repository else f"{name}:{tag}"]
+def _list_forms(image: str, expected: str) -> list[list[Word]]:
+    """Return the ways in which files can show an image, each as the words that it needs. `expected`: the image that
+    these files have now. A version alone fits any repository, so another repository must be in the files too."""
+    name, tag, digest = split(image)
+    is_expected = name_image(image) == name_image(expected)
+    repository = Word(name_image(image).partition("/")[2].removeprefix("library/") or name, after=r"(?![\w./-])")
+    forms = [[Word(digest)] if is_expected else [Word(digest), repository]] if digest else []
+    if tag and is_expected:
+        forms.append([Word(tag, rf"(?:(?<![\w.-]){re.escape(name.rpartition('/')[2])}:|{_TAG_KEY})")])
+    elif tag:
+        forms.append([Word(f"{name}:{tag}")])
+    return forms or [[Word(name)]]

@@ -1,16 +1,28 @@
 """Finds the merged commit that added an image to the manifests."""
 
 import re
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from functools import cache
 from itertools import dropwhile, takewhile
 from pathlib import Path
 from stat import S_ISREG
+from typing import NamedTuple
 
 from auditor.collectors.kubernetes.gitops.commit_paths import CommitPaths, Entry
 from auditor.readers.git.commits import FOLDER, to_object_id
 
 MAX_COMMITS = 1000
+_COMMENT = re.compile(r"(?<!\S)#.*|\{\{-? ?/\*(?s:.*?)\*/")
+"""Matches a comment of YAML or of a Helm template."""
+
+
+class Word(NamedTuple):
+    """A part of an image in a file."""
+
+    text: str
+    before: str = r"(?<![\w.-])"
+    """A regular expression for what precedes it."""
+    after: str = r"(?![\w.@-])"
 
 
 class ImageHistory(CommitPaths):
@@ -20,12 +32,16 @@ class ImageHistory(CommitPaths):
         super().__init__(root)
         self._versions, self._contains = cache(self._list_versions), cache(self._search)
 
-    def find(self, start: str, paths: Iterable[str], text: str) -> str | None:
-        """Return the commit that added a word to one of these paths, "" if that commit was not read, and None if no
-        version has the word."""
+    def find(self, start: str, paths: Iterable[str], words: Collection[Word]) -> str | None:
+        """Return the commit since which one of these paths has had all words, "" if that commit was not read, and None
+        if no version has them."""
+
+        def has_words(version: tuple[str, Entry]) -> bool:
+            return all(self._contains(version[1], word) for word in words)
+
         for path in paths:
-            before = dropwhile(lambda each: not self._contains(each[1], text), self._versions(start, path))
-            if found := list(takewhile(lambda each: self._contains(each[1], text), before)):
+            before = dropwhile(lambda each: not has_words(each), self._versions(start, path))
+            if found := list(takewhile(has_words, before)):
                 return found[-1][0]
         return None
 
@@ -57,10 +73,11 @@ class ImageHistory(CommitPaths):
             found.append(("", found[-1][1] if found else (0, b"")))
         return found
 
-    def _search(self, entry: Entry, text: str) -> bool:
+    def _search(self, entry: Entry, word: Word) -> bool:
         mode, identity = entry
         if mode == FOLDER:
             inner = self._read_object(identity.decode()).items()
-            return any(self._contains((bits, sha), text) for _, bits, sha in inner)
+            return any(self._contains((bits, sha), word) for _, bits, sha in inner)
         content = self.content(identity.decode()).decode(errors="replace") if S_ISREG(mode) else ""
-        return text in content and re.search(rf"(?<![\w.-]){re.escape(text)}(?![\w.@-])", content) is not None
+        pattern = f"{word.before}{re.escape(word.text)}{word.after}"
+        return word.text in content and re.search(pattern, _COMMENT.sub("", content)) is not None
