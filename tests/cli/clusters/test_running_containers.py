@@ -275,6 +275,15 @@ def test_an_edited_template_is_one_finding_although_differences_are_ignored(audi
     ]
 
 
+@pytest.mark.parametrize(("tag", "state"), [("1", "differs"), ("2", "not_traced"), ("3", "not_traced")])
+def test_a_pending_release_explains_no_template_from_before_the_applied_commit(audit, company, tag, state):
+    commits = [release(company, f"{PAY}:{each}") for each in "1234"]
+    company.first = commits[1]
+    company.sync(company.pay, company.workloads["pay"])
+    company.run(f"{PAY}:{tag}")
+    assert states(audit(*revision(company.workloads["pay"]))) == {("pay", f"{PAY}:{tag}"): state}
+
+
 def test_an_earlier_revision_differs_if_no_merged_commit_had_its_image(audit, company):
     git(company.folder, "checkout", "-qb", "hotfix")
     release(company, f"{PAY}{OTHER_DIGEST}")

@@ -1,7 +1,7 @@
 """Compares the image of a running container with the one in Git."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from functools import cache, cached_property
 from pathlib import Path
 
@@ -66,25 +66,36 @@ class GitImages:
         has_applied = applied is not None and all(self._is_merged(*each) for each in applied)
         if container.source != "template":
             return found or (other if has_applied and is_complete else container)
-        if releases.is_behind(delivery, [uri, *files]) or releases.is_behind(delivery.parent, [uri]):
+        is_parent_behind = releases.is_behind(delivery.parent, [uri])
+        if releases.is_behind(delivery, [uri, *files]) or is_parent_behind:
+            above = releases.find_applied(delivery.parent) if delivery.parent and is_parent_behind else []
+            if found and applied and above is not None:  # a template is never older than what was applied
+                found = self._search(container, uris, forms, delivery, [*applied, *above])[0]
             is_certain = applied and has_applied and uri in files and is_complete is not None
             return found or (other if is_certain else container)
         return other
 
     def _search(
-        self, container: RunningContainer, uris: list[str], forms: list[list[Word]], delivery: Running | None
+        self,
+        container: RunningContainer,
+        uris: list[str],
+        forms: list[list[Word]],
+        delivery: Running | None,
+        since: Iterable[tuple[Path, str]] = (),
     ) -> tuple[RunningContainer | None, bool | None]:
         """Return the container with a merged commit in which these files have one of the forms, None if there is none.
-        Also return whether the whole history was read, None if no merged commit was."""
+        Also return whether the whole history was read, None if no merged commit was. `since`: the checkouts and commits
+        before which nothing counts."""
         place = self._context.place_of(self._context.root / uris[0])
         root, is_complete = place.codeowners_root, None
         paths = list_names(root, ((self._context.root / uri).absolute() for uri in uris))
+        oldest = [commit for checkout, commit in since if checkout == root]
         try:
             history = self._histories[root] = self._histories.get(root) or ImageHistory(root)
             for start in self._list_starts(root, delivery):
                 is_complete = history.is_complete(start)
                 for words in forms:
-                    if (commit := history.find(start, paths, words)) is not None:
+                    if (commit := history.find(start, paths, words, oldest)) is not None:
                         branch = self._locate(place.remote, start).branch or ""
                         source = SourceCommit(repository=place.name, commit=commit, branch=branch) if commit else UNSET
                         is_pinned = words[0].text == split(container.image)[2]

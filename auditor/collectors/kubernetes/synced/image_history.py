@@ -32,18 +32,29 @@ class ImageHistory(CommitPaths):
         super().__init__(root)
         self._versions, self._contains = cache(self._list_versions), cache(self._search)
 
-    def find(self, start: str, paths: Iterable[str], words: Collection[Word]) -> str | None:
+    def find(
+        self, start: str, paths: Iterable[str], words: Collection[Word], since: Collection[str] = ()
+    ) -> str | None:
         """Return the commit since which one of these paths has had all words, "" if that commit was not read, and None
-        if no version has them."""
+        if no version has them. `since`: commits. A version that was replaced before all of them does not count."""
 
         def has_words(version: tuple[str, Entry]) -> bool:
             return all(self._contains(version[1], word) for word in words)
 
         for path in paths:
             before = dropwhile(lambda each: not has_words(each), self._versions(start, path))
-            if found := list(takewhile(has_words, before)):
+            if (found := list(takewhile(has_words, before))) and not self._is_replaced(start, path, found[0], since):
                 return found[-1][0]
         return None
+
+    def _is_replaced(self, start: str, path: str, version: tuple[str, Entry], commits: Collection[str]) -> bool:
+        """Return whether each commit has a later version of a path. One that is not on the line counts as its start."""
+        versions = self._versions(start, path)
+        if not commits or version == versions[0]:
+            return False
+        ages = {commit: age for age, (commit, _) in enumerate(self._versions(start, "."))}
+        replacing = versions[versions.index(version) - 1][0]
+        return all(ages.get(commit, 0) <= ages[replacing] for commit in commits)
 
     def is_complete(self, start: str) -> bool:
         """Return whether the history was read to its first commit."""
