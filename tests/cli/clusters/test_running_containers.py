@@ -325,6 +325,14 @@ def test_a_digest_of_an_unmerged_checkout_is_not_reviewed(audit, company):
     assert "reviewed" not in states(audit(*revision(company.workloads["pay"]))).values()
 
 
+def test_an_unmerged_checkout_explains_no_foreign_image(audit, company):
+    git(company.folder, "checkout", "-qb", "feature")
+    release(company, FOREIGN)
+    earlier = owned("ReplicaSet", "pay-a", company.workloads["pay"])
+    company.run(FOREIGN)
+    assert states(audit(earlier, *revision(company.workloads["pay"], "b"))) == {("pay", FOREIGN): "unexplained"}
+
+
 def test_a_container_that_only_the_template_in_the_cluster_has_differs(audit, company):
     pay = company.workloads["pay"]
     pay["spec"]["template"]["spec"]["containers"].append(container(FOREIGN, "tap"))

@@ -46,9 +46,9 @@ class GitImages:
             return container
         if same := next((each for each in expected.images if pods.is_same(each.name, container.image)), None):
             uri, container = self._context.sources[same.at.source].uri, replace(container, git_at=same.at)
-            return self._search(container, [uri], _list_forms(same.name, same.name)[:1], delivery)[0] or replace(
-                container, in_git="name"
-            )
+            found, is_complete = self._search(container, [uri], _list_forms(same.name, same.name)[:1], delivery)
+            # The files can have unmerged changes, so they count only if no merged commit can be read.
+            return found or (replace(container, in_git="name") if is_complete is None else container)
         is_updated = expected.allows_any_version and container.source != "manual"
         if is_updated and name_image(container.image) == name_image(expected.image):
             return replace(container, in_git="name")
