@@ -101,6 +101,8 @@ def test_an_edited_pod_is_one_finding_and_removes_the_marks_of_its_service_only(
         (ACCOUNTED, message)
     ]
     assert {each[0] for each in subjects(report, "fail") if each[0].startswith("audit.c")} == {ACCOUNTED}
+    [problem] = [each for each in report["problems"] if ACCOUNTED in each["controls"]]
+    assert set(problem["controls"]) == {ACCOUNTED, "duties.two_people_at_least"}
     pay, ledger = marks(report)["platform:pay"], marks(report)["platform:ledger"]
     assert (pay[0], pay[2], ledger[0], ledger[2]) == ("✕", "?", "?", "✓")
 

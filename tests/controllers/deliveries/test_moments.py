@@ -15,6 +15,8 @@ from tests.controllers.waiting import wait_until
 
 # ruff: noqa: F811
 
+ONE_EDIT = [("audit.containers_accounted", 1), ("duties.two_people_at_least", 1)]
+"""The finding, and its consequence: one person has changed production."""
 AUTOSCALER = {
     "apiVersion": "autoscaling/v2",
     "kind": "HorizontalPodAutoscaler",
@@ -111,7 +113,7 @@ def test_an_edited_pod_gives_one_finding(company, apply_main, count_findings):
     [pod] = company.production.list_all("api/v1/pods")
     company.production.patch(pod, {"spec": {"containers": [pod["spec"]["containers"][0] | {"image": BY_HAND}]}})
     new = count_findings(company.record()) - before
-    assert [(control, number) for (control, _), number in new.items()] == [("audit.containers_accounted", 1)]
+    assert sorted((control, number) for (control, _), number in new.items()) == ONE_EDIT
 
 
 def test_an_edited_template_gives_one_finding(company, apply_main, count_findings):
@@ -119,4 +121,4 @@ def test_an_edited_template_gives_one_finding(company, apply_main, count_finding
     company.set_image(BY_HAND)
     company.wait_for(BY_HAND)
     new = count_findings(company.record()) - before
-    assert [(control, number) for (control, _), number in new.items()] == [("audit.containers_accounted", 1)]
+    assert sorted((control, number) for (control, _), number in new.items()) == ONE_EDIT
