@@ -265,6 +265,13 @@ def test_a_release_and_its_rollback_give_no_finding_at_any_moment(audit, company
     assert states(rolling)["pay", f"{PAY}{DIGEST}"] == "reviewed"
 
 
+def test_deliveries_are_read_before_the_workloads_that_they_can_change(auditor, clusters, company):
+    server = clusters("prod-us", company.list_objects())
+    report_of(auditor, *CONTEXT, "--control", ACCOUNTED)
+    lists = [path.partition("?")[0].rpartition("/")[2] for path, _ in server.asked]
+    assert max(map(lists.index, ("applications", "kustomizations"))) < min(map(lists.index, ("pods", "deployments")))
+
+
 def test_an_edited_template_is_one_finding_although_differences_are_ignored(audit, company):
     company.pay["spec"]["ignoreDifferences"] = [{"kind": "Deployment", "jsonPointers": ["/spec"]}]
     save(company.folder / "argocd/pay.yaml", {key: value for key, value in company.pay.items() if key != "status"})

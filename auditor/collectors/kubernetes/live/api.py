@@ -15,6 +15,7 @@ import msgspec
 from msgspec import UNSET
 
 from auditor.collectors.kubernetes import NAMESPACE_NAME
+from auditor.collectors.kubernetes.live.delivery_fields import COMPARED
 from auditor.collectors.kubernetes.live.inline_values import InlineValues
 from auditor.collectors.kubernetes.live.login import Login, login
 from auditor.collectors.kubernetes.live.projection import select_fields
@@ -49,6 +50,8 @@ _VERSION = re.compile(r"v(\d{1,3})\.(\d{1,3})\b")
 LOG_IN = "Log in again, or use another context."
 _CHECK_SERVER = "Check the `server` of cluster `{}` in the kubeconfig, and the network connection, such as a VPN."
 ROLE = "Run `auditor init --kubernetes` to print the required role."
+_READ_ORDER = sorted(RESOURCES, key=lambda each: (each.kind != "Namespace", (each.group, each.kind) not in COMPARED))
+"""Deliveries precede workloads. Otherwise, a release between the two requests makes the old template look edited."""
 
 
 @dataclass(frozen=True)
@@ -87,7 +90,7 @@ class Api:
         groups = self._get("/apis").value
         served = {group["name"]: [version["version"] for version in group["versions"]] for group in groups["groups"]}
         resources: dict[str, dict[str, list[str]] | RequestError] = {}
-        for resource in RESOURCES:
+        for resource in _READ_ORDER:
             if not resource.group:
                 yield resource, f"/api/v1/{resource.plural}"
                 continue
