@@ -248,9 +248,9 @@ class Reader:
         assert self._check_pull_request() == 1
 
     def _check_pull_request(self) -> int:
-        """Run the generated check with the built-in token of its workflow."""
+        """Run the generated check with the token that its workflow names."""
         with mock.patch.dict(os.environ, GITHUB_API_URL=self.github.url, GITHUB_REPOSITORY="acme/shop"):
-            return self._run_workflow("auditor.yml", {})
+            return self._run_workflow("auditor.yml", self.secrets)
 
     def merge_the_pull_request(self) -> None:
         pull = self.shop.pulls[len(self.shop.pulls)]

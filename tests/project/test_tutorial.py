@@ -32,7 +32,7 @@ def test_first_stage_gives_an_organization_a_bundle_in_six_runs(tmp_path: Path) 
 @pytest.mark.slow
 def test_all_stages_work_on_enterprise_server_with_official_nights(tmp_path: Path) -> None:
     runs = tutorial.follow_on_enterprise_server(tmp_path)
-    assert [code for name, code in runs if name == "audit.yml"] == [0, 0, 0]
+    assert [code for name, code in runs if name == "audit.yml"] == [0, 3, 0]  # the App shows new results
     assert [run.provenance.official for run in Store(str(tmp_path / "audit-runs")).runs()] == [True, True, True]
 
 
