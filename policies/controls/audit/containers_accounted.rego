@@ -46,6 +46,7 @@ subjects contains id if some id, _ in input.running_containers
 
 failures contains {"subject": id, "message": message, "at": container.at, "fix": fix, "items": items} if {
 	some id, workload in input.running_containers
+	is_array(workload.containers)
 	failing := [each | some each in workload.containers; each.state in {"differs", "unexplained"}]
 
 	# A tag can have several digests, which are one finding.
