@@ -57,6 +57,7 @@ def test_only_listed_modules_read_the_patterns_for_first_party_images():
         "collect/resolve/charts": "compares their folders with the address of a chart",
         "collectors/registry/__init__": "takes their registries",
         "collectors/kubernetes/coverage_facts": "compares them with the wildcards of admission policies",
+        "collectors/kubernetes/synced/containers": "passes them to `pod_sources`, which calls `matches_images`",
         "evidence/consistency": "requires a coverage for each pattern",
     }
     readers = {
