@@ -42,7 +42,10 @@ WITHOUT_FACTS = {
 
 
 def statuses(report):
-    return {(result["control"], result["aspect"], result["subject"]): result["status"] for result in report["results"]}
+    return {
+        (result["control"], result["aspect"], result["subject"]): result["status"]
+        for result in (*report["results"], *report.get("joined", ()))
+    }
 
 
 @pytest.mark.parametrize("release", WITH_DOCUMENTS)
