@@ -15,7 +15,8 @@ from auditor.readers.shell.unread_output import tests_unread_program
 
 _VARIABLE = re.compile(r'"?\$\{?([A-Za-z_]\w*+)(?::?-\}|\})?"?')
 _OWN_FIELDS = (
-    *("errexit", "pipefail", "lastpipe", "ended", "may_end", "is_in_rounds", "functions", "function_scripts", "traps"),
+    *("errexit", "inherit_errexit", "pipefail", "lastpipe"),
+    *("ended", "may_end", "is_in_rounds", "functions", "function_scripts", "traps"),
     *("folder", "has_left_folder", "earlier_folders", "previous_folder"),
 )
 """The fields of `State` that each shell has for itself. Their values are replaced and never modified."""

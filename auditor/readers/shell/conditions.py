@@ -253,7 +253,7 @@ def _equal(first: str, second: str) -> bool | None:
 def _match(value: str, pattern: str) -> bool | None:
     """Return whether a value matches a glob, None if this depends on unknown parts."""
     if not is_known(pattern):
-        return _match(pattern, escape(value)) if is_known(value) and not set(pattern) & set("*?[") else None
+        return _match(pattern, escape(value)) if is_known(value) and not set(pattern) & set("*?[(") else None
     if "(" in pattern or "[:" in pattern or "[^" in pattern or pattern.count("*") > 6:
         return None
     if is_known(value):

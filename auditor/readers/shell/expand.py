@@ -150,7 +150,7 @@ def expand_array(
             continue
         is_one_word = all(piece.quoted and not piece.is_list for piece in element.pieces)
         for text in _split_word(element, chosen, state, substitute)[0]:
-            is_exact &= is_one_word or not set(text) & set("$*?{")
+            is_exact &= is_one_word or not set(text) & set("$*?{(")
             elements[next(key for key in map(str, itertools.count(len(elements))) if key not in elements)] = str(text)
     array = create_array(elements, is_exact=is_exact)
     return array, (array,) if is_certain and is_exact and "$" not in array else constants.UNKNOWN

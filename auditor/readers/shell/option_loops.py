@@ -39,7 +39,7 @@ def _list_words(node: Loop, state: State) -> list[str] | None:
     for piece in (piece for word in node.words for piece in word.pieces):
         text = constants.single(constants.evaluate_piece(piece, state))
         is_one_word = piece.quoted and not piece.is_list
-        if piece.kind == "command" or not (is_one_word or (text is not None and not set(text) & set("*?[{"))):
+        if piece.kind == "command" or not (is_one_word or (text is not None and not set(text) & set("*?[{("))):
             return None
     words, *others = expand_arguments(node.words, state, lambda _: "$()")
     repeats = bool(words) and all(map(str.isdigit, words))

@@ -1,5 +1,5 @@
-"""Parse a script into a syntax tree. Supports POSIX shell and the common features of Bash: `[[`, arrays, `$'...'` and
-process substitution."""
+"""Parse a script into a syntax tree. Supports POSIX shell and the common features of Bash: `[[`, arrays, `$'...'`,
+extended patterns and process substitution."""
 
 import re
 from collections.abc import Callable
@@ -25,7 +25,7 @@ from auditor.readers.shell.tree import (
     SimpleCommand,
     Word,
 )
-from auditor.readers.shell.words import Cursor, parse_word
+from auditor.readers.shell.words import Cursor, find_arithmetic_end, parse_word
 from auditor.readers.text.text_cache import cache_syntax_trees
 
 _CLOSING = frozenset({"then", "else", "elif", "fi", "do", "done", "esac", "}"})
@@ -33,6 +33,7 @@ _BLOCK_END = re.compile(rf"\)|;[;&]|(?:{'|'.join(sorted(_CLOSING))}){KEYWORD_END
 _ASSIGN = re.compile(r"([A-Za-z_][A-Za-z0-9_]*)(\[[^\]\n]{0,200}\])?\+?=")
 _PLAIN_ARGUMENT = re.compile(r"""(?>(?:[ \t]|\\\n)+)([^ \t\n;&|<>()\\'"$`#\[{]++)(?![^ \t\n;])""")
 """Blanks and a word without special characters, as most arguments are."""
+_TIME_OPTIONS = re.compile(rf"(?:[ \t]+(?:-p|--){KEYWORD_END})*")
 _NOTHING: frozenset[str] = frozenset()
 
 
@@ -113,7 +114,8 @@ def _parse_item(cursor: Cursor) -> Item:
             skip_separators(cursor)
             pipes.append(_parse_pipe(cursor))
             continue
-        background = following[:1] not in {"", "\n", ";", ")"}
+        # A keyword can follow a compound command without a separator, as in `fi }` and `]] then`.
+        background = following[:1] not in {"", "\n", ";"} and not _find_closing(cursor)
         if background and not cursor.skip("&"):
             raise cursor.fail(f"unexpected `{cursor.peek()}`")
         return Item(tuple(pipes), tuple(operators), background)
@@ -124,6 +126,8 @@ def _parse_pipe(cursor: Cursor) -> Pipe:
     while (keyword := keyword_at(cursor)) in {"!", "time"}:
         negated ^= keyword == "!"
         cursor.pos += len(keyword)
+        if keyword == "time" and (options := _TIME_OPTIONS.match(cursor.text, cursor.pos)):
+            cursor.pos = options.end()
         skip_blank(cursor)
     parts = [_parse_part(cursor, keyword)]
     while True:
@@ -143,19 +147,26 @@ def _parse_part(cursor: Cursor, keyword: str) -> Part:
     if node is None:
         node = _parse_simple(cursor, redirects)
     else:
-        skip_blank(cursor)
-        while take_redirect(cursor, redirects):
-            skip_blank(cursor)
+        redirects = _parse_redirects(cursor)
     cursor.depth -= 1
     return Part(node, tuple(redirects))
+
+
+def _parse_redirects(cursor: Cursor) -> list[Redirect]:
+    """Parse the redirections after a compound command."""
+    redirects: list[Redirect] = []
+    skip_blank(cursor)
+    while take_redirect(cursor, redirects):
+        skip_blank(cursor)
+    return redirects
 
 
 def _parse_compound(cursor: Cursor, keyword: str) -> Node | None:
     """Parse a compound command, or return None. `keyword`: the result of `keyword_at`."""
     start = "" if keyword else cursor.peek(2)
-    if start == "((" and (end := cursor.text.find("))", cursor.pos)) >= 0:
+    if start == "((" and (end := find_arithmetic_end(cursor.text, cursor.pos + 2)) >= 0:
         at = cursor.line()
-        raw, cursor.pos = cursor.text[cursor.pos : end + 2], end + 2
+        raw, cursor.pos = cursor.text[cursor.pos : end], end
         return SimpleCommand((), (Word((Piece("text", "(("),), raw, at),), at)
     if start[:1] == "(" or keyword == "{":
         cursor.pos += 1
@@ -213,10 +224,10 @@ def _parse_loop_body(cursor: Cursor) -> tuple[Item, ...]:
 def _parse_for(cursor: Cursor) -> Loop:
     skip_blank(cursor)
     if cursor.peek(2) == "((":
-        end = cursor.text.find("))", cursor.pos)
+        end = find_arithmetic_end(cursor.text, cursor.pos + 2)
         if end < 0:
             raise cursor.fail("unclosed `((`")
-        cursor.pos = end + 2
+        cursor.pos = end
         return Loop("", (), (), _parse_loop_body(cursor))
     name = parse_word(cursor)
     if name is None:
@@ -282,9 +293,10 @@ def _parse_function_body(cursor: Cursor, name: str) -> Function:
     node = _parse_compound(cursor, keyword_at(cursor))
     if node is None:
         raise cursor.fail("missing function body")
-    return Function(
-        name, node.body if isinstance(node, Group) and not node.subshell else (Item((Pipe((Part(node),)),)),)
-    )
+    redirects = tuple(_parse_redirects(cursor))  # they apply to each call
+    if isinstance(node, Group) and not node.subshell and not redirects:
+        return Function(name, node.body)
+    return Function(name, (Item((Pipe((Part(node, redirects),)),)),))
 
 
 _COMPOUNDS: dict[str, Callable[[Cursor], Node]] = {

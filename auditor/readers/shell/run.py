@@ -20,7 +20,17 @@ from auditor.readers.shell.expand import (
     expand_word,
 )
 from auditor.readers.shell.parse import parse
-from auditor.readers.shell.state import BACKGROUND, MAX_COMMANDS, MAX_LEVEL, MAX_VALUE, Command, Context, Options, State
+from auditor.readers.shell.state import (
+    BACKGROUND,
+    MAX_COMMANDS,
+    MAX_LEVEL,
+    MAX_VALUE,
+    UNCHECKED,
+    Command,
+    Context,
+    Options,
+    State,
+)
 from auditor.readers.shell.tree import (
     Case,
     Function,
@@ -49,6 +59,7 @@ PIPED = "only the last command of a pipe can fail the script"
 _NO_OUTPUT = frozenset({"$(true)", "$(:)"})
 """References to commands that print nothing, so that `COMMAND || true` has the output of the command."""
 SUBSTITUTED = "failures in a command substitution are ignored"
+_NOT_INHERITED = "without `set -e` inside `$( )`, only its last command can fail the script"
 
 
 def run(text: str, state: State) -> None:
@@ -619,8 +630,7 @@ def _create_substitute(context: Context, state: State) -> Substitute:
     def substitute(piece: Piece) -> str:
         if id(piece) not in outputs:
             outer, first = state.certain_outputs, len(state.commands)
-            with branches.separate_shell(state):
-                printed = run_nested(piece.body, state, replace(context.in_subshell(state), nested=True))
+            printed = _run_substitution(piece.body, context, state)
             commands = state.commands[first:]
             state.certain_outputs = outer | {id(piece): _find_certain_output(commands, printed)}
             alternatives = [command.conditional for command in commands if command.name in {"echo", "printf"}]
@@ -629,6 +639,20 @@ def _create_substitute(context: Context, state: State) -> Substitute:
         return outputs[id(piece)]
 
     return substitute
+
+
+def _run_substitution(body: tuple[Item, ...], context: Context, state: State) -> str:
+    """Evaluate `$( )` and return its output. Bash turns off `set -e` inside, so only the last command sets its exit code."""
+    first, aborts = len(state.commands), context.strict and state.errexit
+    inner = replace(context.in_subshell(state), nested=True, status=context.fails_job(state))
+    with branches.separate_shell(state):
+        state.errexit &= state.inherit_errexit
+        printed = run_nested(body, state, inner)
+    for command in state.commands[first:] if aborts else ():
+        command.aborts |= command.fails
+        if command.why == UNCHECKED:
+            command.why = _NOT_INHERITED
+    return printed
 
 
 def _create_lenient_substitute(context: Context, state: State) -> Substitute:

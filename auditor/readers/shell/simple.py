@@ -205,11 +205,10 @@ def _note_changes(name: str, words: list[str], state: State) -> None:
         state.earlier_folders += (current,) if name == "pushd" else ()
     elif name in {"break", "continue"} and not state.is_in_rounds:
         state.left.append((name, state.copy_values()))
-    elif name == "shopt" and "lastpipe" in words and "nocasematch" not in words:
-        state.lastpipe = "-s" in words or (state.lastpipe and "-u" not in words)
-    elif name == "getopts" or (name == "shopt" and "nocasematch" in words):
+    elif name == "shopt":
+        _apply_shopt(words[1:], state)
+    elif name == "getopts":
         branches.forget_variables(state, {*words, "OPTARG", "OPTIND"}.__contains__)
-        state.guesses |= {""} if name == "shopt" else set()
     elif name in {"read", "unset", *DECLARING} and any(word.startswith("$") for word in words):
         forget(state.constants.variables, state)
     elif name in {"((", "let"}:
@@ -375,6 +374,25 @@ def _set_options(words: list[str], state: State) -> None:
             state.errexit = on
         if name == "pipefail":
             state.pipefail = on
+        if name == "posix":
+            state.inherit_errexit = on
+
+
+def _apply_shopt(words: list[str], state: State) -> None:
+    """Follow `shopt -s` and `shopt -u`. With `-o`, they change the options of `set -o`."""
+    flags = "".join(word for word in words if word.startswith("-"))
+    if "s" not in flags and "u" not in flags:
+        return
+    on = "s" in flags
+    for name in words:
+        if "o" in flags and name.isidentifier():
+            _set_options(["-o" if on else "+o", name], state)
+        elif name == "lastpipe":
+            state.lastpipe = on
+        elif name == "inherit_errexit":
+            state.inherit_errexit = on
+        elif name == "nocasematch":  # no comparison is certain anymore
+            state.guesses |= {""}
 
 
 def _sets_arguments(words: list[str]) -> bool:
@@ -505,7 +523,7 @@ def _run_shell(words: list[str], call: Invocation, at: At, context: Context, sta
     flags, index, text, stdin = "", 1, "", call.stdin
     while index < len(words) and words[index][:1] in {"-", "+"} and words[index] not in {"-", "--"}:
         flags += "" if words[index].startswith("--") else words[index][1:]
-        index += 2 if words[index][-1:] == "o" and not words[index].startswith("--") else 1
+        index += 2 if words[index][-1:] in {"o", "O"} and not words[index].startswith("--") else 1
     arguments = words[index + 1 :] if index < len(words) and words[index] in {"-", "--"} else words[index:]
     if words[1:2] == ["-n"]:  # it only checks the syntax
         return ""
@@ -622,6 +640,7 @@ def _run_in_new_shell(
     try:
         with branches.separate_shell(state):
             state.errexit, state.pipefail, state.is_in_rounds = errexit, pipefail, False
+            state.inherit_errexit = state.lastpipe = False
             branches.forget_variables(state, lambda name: name.isidentifier() and name not in exported)
             set_arguments(arguments or (), state, is_complete=is_complete and arguments is not None)
             first = len(state.commands)

@@ -356,6 +356,8 @@ class State(Struct):
     lookup_counts: dict[str, int] = {}
     """Command that reads a registry -> how often it ran."""
     errexit: bool = True
+    inherit_errexit: bool = False
+    """Whether `set -e` also applies inside `$( )`."""
     pipefail: bool = False
     lastpipe: bool = False
     """Whether the last command of a pipe runs in the current shell."""

@@ -12,13 +12,17 @@ from auditor.readers.shell.tree import REPLACEMENT, Item, Piece, Redirect, Shell
 MAX_DEPTH = 40
 MAX_TEXT = 512 * 1024
 MAX_STEPS = 20_000
+MAX_ARITHMETIC = 4096
 
 BREAKS = frozenset(" \t\n;&|<>()")
 _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?$!-]")
-_PLAIN_WORD = re.compile(r"""[^ \t\n;&|<>()\\'"$`]++(?![\\'"$`])""")
+_PLAIN_WORD = re.compile(r"""[^ \t\n;&|<>()\\'"$`]++(?![\\'"$`(])""")
 _PLAIN_TEXT = re.compile(r"""[^ \t\n;&|<>()\\'"$`]++""")
 _QUOTED_VARIABLE = re.compile(r'"\$([A-Za-z_][A-Za-z0-9_]*+)"(?![^ \t\n;&|<>()])')
 _QUOTED_TEXT = re.compile(r"""[^\\'"$`}]+""")
+_PARENTHESIS = re.compile(r"""[()]|\\.|'[^']*+'|"(?:[^"\\]|\\.)*+\"""", re.DOTALL)
+"""A parenthesis, or quoted text in which parentheses do not count."""
+_LEVELS = {"(": 1, ")": -1}
 _LINE_END = re.compile("\n")
 _OPERATORS = frozenset({":-", ":=", ":?", ":+", "##", "%%", "//", "^^", ",,", *"-=?+#%/:^,@"})
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "\\": "\\", "'": "'", '"': '"'}
@@ -96,6 +100,9 @@ def parse_word(cursor: Cursor, *, breaks: frozenset[str] = BREAKS) -> Word | Non
             _end_text(plain, pieces)
             pieces.append(_parse_substitution(cursor, cursor.pos - 2, quoted=True))
             continue
+        if char == "(" and breaks is BREAKS and plain and plain[-1][-1] in "?*+@!" and cursor.peek(2) != "()":
+            _parse_pattern_list(cursor, plain, pieces)
+            continue
         if char in breaks:
             break
         if breaks is BREAKS and (text := _PLAIN_TEXT.match(cursor.text, cursor.pos)):
@@ -109,6 +116,20 @@ def parse_word(cursor: Cursor, *, breaks: frozenset[str] = BREAKS) -> Word | Non
     if not raw:
         return None
     return Word(tuple(pieces) or (Piece("text", "", quoted=True),), raw, cursor.line(start))
+
+
+def _parse_pattern_list(cursor: Cursor, plain: list[str], pieces: list[Piece]) -> None:
+    """Parse the parentheses of an extended pattern such as `!(a|b)`, in which no character ends the word."""
+    level = 0
+    while char := cursor.peek():
+        if _parse_special(cursor, char, plain, pieces):
+            continue
+        plain.append(char)
+        cursor.pos += 1
+        level += _LEVELS.get(char, 0)
+        if level == 0:
+            return
+    raise cursor.fail("unclosed pattern")
 
 
 def _parse_special(cursor: Cursor, char: str, plain: list[str], pieces: list[Piece]) -> bool:
@@ -193,7 +214,7 @@ def _parse_expansion(cursor: Cursor, *, quoted: bool) -> Piece | None:
         if end >= 0:
             cursor.pos = end + 2
             return Piece("other", cursor.text[start : cursor.pos], quoted)
-    if opening == "$((" and (end := _find_arithmetic_end(cursor.text, start + 3)) >= 0:
+    if opening == "$((" and (end := find_arithmetic_end(cursor.text, start + 3)) >= 0:
         cursor.pos = end
         return Piece("other", cursor.text[start:end], quoted)
     if opening[:2] == "$(":
@@ -211,14 +232,14 @@ def _parse_expansion(cursor: Cursor, *, quoted: bool) -> Piece | None:
     return Piece("variable", name[0][:length], quoted)
 
 
-def _find_arithmetic_end(text: str, start: int) -> int:
-    """Return the end of an arithmetic expression `$((...))`, -1 if it is not one."""
-    level, pos = 2, start
-    while pos < len(text) and pos - start < 4096:
-        level += {"(": 1, ")": -1}.get(text[pos], 0)
-        pos += 1
+def find_arithmetic_end(text: str, start: int) -> int:
+    """Return the position behind the `))` that closes the `((` before `start`. Return -1 if the two parentheses are
+    closed separately, because they start subshells."""
+    level = 1
+    for match in _PARENTHESIS.finditer(text, start, start + MAX_ARITHMETIC):
+        level += _LEVELS.get(match[0], 0)
         if level == 0:
-            return pos if text[pos - 2] == ")" else -1
+            return match.end() + 1 if text.startswith(")", match.end()) else -1
     return -1
 
 

@@ -1,5 +1,6 @@
 """The reader finds the same calls of `ship` as Bash. In Bash, `ship` only logs its arguments, and `ready` succeeds."""
 
+import shlex
 import shutil
 import subprocess
 
@@ -37,6 +38,12 @@ echo a b | xargs -n1 ship
 exec {fd}>lock; ship a
 echo 'f() { ship $1; }; ship a' > x.sh; . ./x.sh; f b
 echo 'ship a' > x.sh; echo n=b > x.sh; source ./x.sh; ship $n
+f() { if true; then if true; then ship a; fi fi }; f; { { ship b; } }; { (ship c) }
+for e in a; do case $e in a) ship $e;; esac done; if [[ -n x ]] then ship b; fi
+f() { ship a; } 2>&1; f; function g { echo b; } >&2; ship "$(g; echo c)"
+((1 > (0))); for ((i = 0; i < 0; i += (1))) do :; done; ship a
+((ship a; ship b) && true); x=$((echo a) | (read y)); ship c
+time -p ship a
 """
 POSSIBLE = r"""
 if ready; then f() { ship a; }; else f() { ship b; }; fi; f
@@ -95,6 +102,7 @@ def test_commands_that_depend_on_a_program_are_possible(script, run_bash):
         "for e in $LIST",
         "for e in ${LIST:-dev}",
         "for e in *",
+        "for e in !(dev)",
         'a=(*); for e in "${a[@]}"',
         'a=(dev); ready && a+=(prod); for e in "${a[@]}"',
         'a=(dev); a[i]=$X; for e in "${a[0]}"',
@@ -109,6 +117,38 @@ def test_an_unknown_list_excludes_no_branch(start):
 @pytest.mark.parametrize("move", ["pushd ci", "cd ci; x=$(cd ..)", "cd ci; cd a; cd -", "cd ci; pushd a; popd"])
 def test_a_script_is_found_in_the_current_folder(move):
     assert commands(f"{move}; bash go.sh", scripts={"go.sh": "outer", "ci/go.sh": "inner"})[-1].name == "inner"
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "x=$(ship)",
+        "x=$(ship && echo a)",
+        "x=$(ship; echo a)",
+        "x=$(ship || exit 1; echo a)",
+        "x=$(set -e; ship; echo a)",
+        "x=$(echo a); ship",
+        "f() { ship; echo a; }; x=$(f)",
+        "f() { echo a; ship; }; x=$(y=$(f))",
+        "shopt -s inherit_errexit; x=$(ship; echo a)",
+        "shopt -s inherit_errexit; bash -ec 'x=$(ship; echo a)'",
+        "(shopt -s inherit_errexit); x=$(ship; echo a)",
+        "set -o posix; x=$(ship; echo a)",
+        "shopt -uo errexit; ship",
+        "shopt -s -o pipefail; ship | :",
+        "shopt -o errexit; ship",
+    ],
+)
+def test_a_failure_ends_the_script_as_in_bash(script, run_bash, tmp_path):
+    (tmp_path / "ship").write_text("#!/bin/sh\nexit 1\n")
+    script += "; echo finished"
+    fails = "finished" not in run_bash(f'bash -ec {shlex.quote(script)} || true')
+    assert [each.fails for each in commands(script) if each.name == "ship"] == [fails]
+
+
+def test_an_extended_pattern_is_one_word_and_excludes_no_branch():
+    script = 'ship d/!(a|"b)"|+(c)).yaml; case a in @(a|$X)) ship a;; esac; ok?() { ship b; }; ok?'
+    assert read(script) == [("d/!(a|b)|+(c)).yaml", False), ("a", True), ("b", False)]
 
 
 def test_a_removed_trap_does_not_get_later_values():
