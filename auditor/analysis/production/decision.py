@@ -162,6 +162,7 @@ def _complete_jobs(jobs: Sequence[JobSigns], scope: Scope) -> None:
         questions.ask_about_named_pipelines(jobs, scope, production)
         questions.limit_unknown_pushes(jobs, scope)
     questions.ask_about_databases(jobs, scope)
+    questions.ask_about_unparsed_scripts(jobs, scope)
     add_swapped_images(jobs)
     mark_stage_images(jobs, production)
     add_requested_images(jobs)

@@ -12,7 +12,7 @@ from auditor.analysis.production.comparison import Repository
 from auditor.analysis.production.pushed_images import list_jobs_without_handover
 from auditor.analysis.production.signs import JobSigns, Question
 from auditor.analysis.production.unread_purposes import is_production_deployment
-from auditor.analysis.scope.declared import list_targets
+from auditor.analysis.scope.declared import list_targets, on_production
 from auditor.analysis.scope.first_party import is_well_known
 from auditor.analysis.steps.context import UnknownList
 from auditor.analysis.steps.effects.clues import list_settings
@@ -195,6 +195,22 @@ def ask_about_named_jobs(jobs: Sequence[JobSigns], scope: Scope, production: Con
         effects = effects or (actions.unknown_effects if is_production_deployment(job) else [])
         for effect in effects[-1:] if not is_explained else ():
             record_question(job, job.ask(f"{effect.message}, and the job is named like a deployment", effect.at))
+
+
+def ask_about_unparsed_scripts(jobs: Sequence[JobSigns], scope: Scope) -> None:
+    """Record a question for each job with a script that cannot be parsed. Bash runs the commands before a syntax error,
+    and nothing shows whether they need a secret."""
+    for job in jobs:
+        actions, script = job.actions, job.actions.unparsed_script
+        if script is None or "touches" in actions.unknown_lists or actions.unreadable_reason:
+            continue
+        declaration = job.declaration(scope)
+        if declaration == "excluded":
+            continue
+        if declaration or any(touch.verb != "observe" and on_production(touch, scope) for touch in actions.touches):
+            record_question(job, Question(script.message, script.hint, script.at))  # listing the job answers nothing
+        else:
+            record_question(job, job.ask(script.message, script.at, script.hint))
 
 
 def ask_about_named_pipelines(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:

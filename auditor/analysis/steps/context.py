@@ -63,6 +63,7 @@ from auditor.words import clip
 
 READABLE = "Make it readable for the user who runs the audit."
 
+_CORRECT_SCRIPT = "Correct or shorten the script. If it is not written for Bash, set `shell`."
 _WRITE_VALUE = "Write the value in the pipeline file."
 # Marks an expression that the CI product does not replace.
 UNRESOLVED = "\ue000"
@@ -490,6 +491,8 @@ class Actions(Struct):
     """Why all actions are unknown, "" if they are known."""
     unreadable_at: At | None = None
     unreadable_hint: str = ""
+    unparsed_script: UnknownList | None = None
+    """The first script whose commands are unknown, although those of the other steps are known."""
     hint_types: dict[str, AnswerType | UnsetType] = {}
     """Hint -> what it needs, if that is not an edit."""
     called_scripts: list[tuple[str, str]] = []
@@ -677,6 +680,11 @@ class JobContext(Struct, kw_only=True):
         """Mark lists of actions as unknown, usually because a file cannot be read."""
         for name in lists:
             self.actions.unknown_lists.setdefault(name, UnknownList(reason, at, hint))
+
+    def note_unparsed_script(self, reason: str, at: At) -> None:
+        """Record a script that was not read to its end, so that the job gets a question."""
+        if self.actions.unparsed_script is None:
+            self.actions.unparsed_script = UnknownList(remove_marks(reason), at, _CORRECT_SCRIPT)
 
     def mark_unreadable(self, lists: tuple[str, ...], error: Unreadable, at: At) -> None:
         """Mark lists of actions as unknown because of an unreadable file or an unknown value."""

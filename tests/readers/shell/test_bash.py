@@ -142,7 +142,7 @@ def test_a_script_is_found_in_the_current_folder(move):
 def test_a_failure_ends_the_script_as_in_bash(script, run_bash, tmp_path):
     (tmp_path / "ship").write_text("#!/bin/sh\nexit 1\n")
     script += "; echo finished"
-    fails = "finished" not in run_bash(f'bash -ec {shlex.quote(script)} || true')
+    fails = "finished" not in run_bash(f"bash -ec {shlex.quote(script)} || true")
     assert [each.fails for each in commands(script) if each.name == "ship"] == [fails]
 
 

@@ -183,6 +183,8 @@ def _interpret_commands(state: State, context: JobContext) -> None:
 def _add_unread(indexes: Iterable[int], state: State, context: JobContext) -> None:
     for message, at, text, is_hidden in map(state.unread.__getitem__, indexes):
         context.add_unknown_effect(message, at, text, "hidden" if is_hidden else "")
+        if (message, at) == state.unparsed_task:
+            context.note_unparsed_script(message.replace(f"`{text}`", f"`{context.outline(text)}`"), at)
 
 
 def _doubt_arguments(text: str, state: State, context: JobContext) -> None:

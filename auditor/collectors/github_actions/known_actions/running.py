@@ -71,6 +71,7 @@ def note_unreadable_script(context: JobContext, at: At, name: str) -> None:
     actions = context.actions
     if actions.unreadable_reason:
         context.add_unknown_effect(actions.unreadable_reason, at, actions.unreadable_script or name)
+        context.note_unparsed_script(actions.unreadable_reason, at)
         actions.unreadable_reason, actions.unreadable_at, actions.unreadable_script = "", None, ""
 
 
