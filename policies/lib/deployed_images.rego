@@ -370,6 +370,7 @@ _possibly_for_staging contains image if {
 }
 
 _is_for_staging(image, deployment) if {
+	is_array(input.job[image.job].builds)
 	some build in input.job[image.job].builds
 	build.at == image.at
 	count(build.tags) > 0
@@ -383,6 +384,7 @@ _is_for_staging(image, deployment) if {
 	some own in pushed_by[deployment.job]
 	[own.at, own.image] == [deployment.touch.at, image.image]
 	own.job != image.job
+	is_array(input.job[image.job].touches)
 	some touch in input.job[image.job].touches
 	[touch.at, touch.tool] == [image.at, deployment.touch.tool]
 }
@@ -456,6 +458,7 @@ _of_others contains image if {
 _pushed_as[reference] contains image if {
 	some image in _pushed
 	not _is_of_request(image)
+	is_array(input.job[image.job].builds)
 	some build in input.job[image.job].builds
 	build.at == image.at
 	some tag in build.tags

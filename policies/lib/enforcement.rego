@@ -30,6 +30,7 @@ next_step(coverage) := _for_warning_rules([coverage], rules) if {
 next_step_of_policy(id) := _for_warning_rules(coverages, rules) if {
 	rules := {rule | some rule in input.verify_rule; rule.policy == id}
 	{rule.action | some rule in rules} == {"Audit"}
+	every rule in rules { is_array(rule.overrides) }
 	not true in {contains(override, "Enforce") | some rule in rules; some override in rule.overrides}
 	coverages := [each | some each in input.admission_coverage; count(_warning_rules(each) & rules) > 0]
 }

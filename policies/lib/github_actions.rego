@@ -128,6 +128,7 @@ callers(job) := [] if {
 _is_other_target(job, touch) if {
 	data.lib.jobs.on_stage(touch)
 } else if {
+	is_array(input.pipeline[job.pipeline].starts)
 	some start in input.pipeline[job.pipeline].starts
 	count(start.branches) > 1
 }
@@ -334,6 +335,7 @@ _fallback(job) := "" if {
 }
 
 _lacks_inputs(job) if {
+	is_array(input.pipeline[job.pipeline].starts)
 	some start in input.pipeline[job.pipeline].starts
 	not start.event in {"workflow_call", "workflow_dispatch"}
 }

@@ -364,6 +364,7 @@ images contains image if {
 	not job.pipeline in _publishing
 	not job.pipeline in _building_for_production
 	not [data.lib.scope.repository_of(id), name] in _built_for_production
+	is_array(job.publishes)
 	publish := [each | some each in job.publishes; [each.image, each.by] == [name, "promotion"]][0]
 	image := {
 		"resource": resource_of(id, job), "pipeline": job.pipeline, "origin": "", "image": "", "name": name,

@@ -97,6 +97,7 @@ _obstacle(job, proof, "withheld") := {
 # The default token has none of these permissions, but a caller in another repository can grant them.
 _may_inherit_permissions(job) if {
 	"default" in job.token_writes
+	is_array(input.pipeline[job.pipeline].starts)
 	some start in input.pipeline[job.pipeline].starts
 	start.cause == "call"
 }

@@ -63,6 +63,7 @@ hook_switches(chart) := {switch |
 	switch := {"name": "upgrade.disableHooks", "at": delivery.disabled_hooks}
 } | {switch |
 	some job in data.lib.jobs.deploys_production
+	is_array(job.releases)
 	some release in job.releases
 	release.disables_hooks
 	_delivers(release, chart)

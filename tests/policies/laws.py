@@ -101,5 +101,49 @@ def wrongly_settled(evidence: Evidence, kinds: set[str]) -> list[tuple[object, .
     return wrong
 
 
+def list_optional(value: Any, path: tuple[str, ...] = ()) -> Iterator[tuple[str, ...]]:
+    """Yield the path of each optional field that has a value, also in nested records."""
+    if isinstance(value, list):
+        for item in value:
+            yield from list_optional(item, path)
+    elif isinstance(value, msgspec.Struct):
+        for name in value.__struct_fields__:
+            if getattr(value, name) is not None and name in losable(type(value)):
+                yield (*path, name)
+            yield from list_optional(getattr(value, name), (*path, name))
+
+
+def with_null(value: Any, path: tuple[str, ...]) -> Any:
+    """Return a record with `null` at a path. In a list, this applies to each record."""
+    if not path:
+        return None
+    if isinstance(value, list):
+        return [with_null(item, path) for item in value]
+    if not isinstance(value, msgspec.Struct) or path[0] not in value.__struct_fields__:
+        return value
+    return msgspec.structs.replace(value, **{path[0]: with_null(getattr(value, path[0]), path[1:])})
+
+
+def rotate_nulls(evidence: Evidence) -> Iterator[Evidence]:
+    """Yield copies in which each fact has `null` in one field, until each optional field of each fact has had it.
+    Neighbors lose different fields, so that a policy still finds the facts that lead it to this one."""
+    halves = [{kind: dict(getattr(half, kind)) for kind in KINDS} for half in (evidence, evidence.live)]
+    facts = [(facts, identity, fact) for half in halves for facts in half.values() for identity, fact in facts.items()]
+    paths = [list(dict.fromkeys(list_optional(fact))) for _, _, fact in facts]
+    rounds = max(map(len, paths), default=0)
+    for turn in range(rounds):
+        for number, ((owner, identity, fact), own) in enumerate(zip(facts, paths, strict=True)):
+            position = (turn + number) % rounds
+            owner[identity] = with_null(fact, own[position]) if position < len(own) else fact
+        files, live = ({kind: dict(each) for kind, each in half.items()} for half in halves)
+        yield msgspec.structs.replace(evidence, live=msgspec.structs.replace(evidence.live, **live), **files)
+
+
+def list_errors(evidence: Evidence) -> set[str]:
+    """Return the errors of the policies."""
+    results = auditing.evaluation(evidence).results
+    return {row.error for each in results for row, _ in each.rows if row.status == "error"}
+
+
 def named_kinds() -> set[str]:
     return {kind.partition(".")[0] for control in auditing.library().controls.values() for kind in control.kinds()}

@@ -5,9 +5,10 @@ from pathlib import Path
 import pytest
 
 from tests import auditing
+from tests.analysis.readiness.teams import Team
 from tests.helpers.losing import SETTLED, greened, record_reads, rows
 from tests.policies.bases import BASES, name
-from tests.policies.laws import named_kinds, wrongly_settled
+from tests.policies.laws import list_errors, named_kinds, rotate_nulls, wrongly_settled
 
 
 @pytest.mark.parametrize("base", BASES, ids=name)
@@ -16,6 +17,54 @@ def test_losing_a_fact_settles_nothing(base, tmp_path):
     evidence = auditing.collect(auditing.lay(base, None, tmp_path / "tree"))
     wrong = wrongly_settled(evidence, named_kinds())
     assert not wrong, "\n".join(map(str, wrong[:20])) + f"\n{len(wrong)} in all"
+
+
+FAULTY_FILES = {
+    ".github/workflows/publish.yml": """
+on: {push: {tags: ["v*"]}}
+jobs:
+  build:
+    runs-on: ubuntu-24.04
+    steps: [run: docker build -t ghcr.io/my-org/web:$GITHUB_REF_NAME . && docker push ghcr.io/my-org/web:$GITHUB_REF_NAME]
+  scan:
+    uses: other/workflows/.github/workflows/scan.yml@v1
+    permissions: {id-token: write}
+    secrets: {SCAN_TOKEN: "${{ secrets.SCAN_TOKEN }}"}
+""",
+    ".github/workflows/deploy.yml": """
+on: workflow_dispatch
+jobs:
+  deploy:
+    runs-on: ubuntu-24.04
+    environment: production
+    steps: [run: kubectl set image deployment/web web=ghcr.io/my-org/web:$GITHUB_REF_NAME -n prod]
+""",
+    "trust.tf": """
+resource "aws_iam_role" "deploy" {
+  assume_role_policy = jsonencode({Statement = [{
+    Effect = "Allow", Action = "sts:AssumeRoleWithWebIdentity"
+    Principal = {Federated = "arn:aws:iam::123456789012:oidc-provider/token.actions.githubusercontent.com"}
+  }]})
+}
+""",
+}
+"""A repository that reaches the rules for failures, and calls a workflow that is not read."""
+
+
+def test_each_control_gives_a_result_with_any_optional_field_null(tmp_path):
+    """The embedded engine stops at `count(null)` and `some x in null`, where OPA has no value."""
+    team = Team(tmp_path)
+    for path, text in FAULTY_FILES.items():
+        team.write(f"my-org/web/{path}", text)
+    team.edit("auditor.yaml", "sources:\n", "sources:\n  terraform: {paths: [my-org/web]}\n")
+    assert {error for evidence in rotate_nulls(auditing.collect(tmp_path)) for error in list_errors(evidence)} == set()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("base", ["github", "gocdnext-server", "cluster-live"])
+def test_each_control_gives_a_result_with_any_optional_field_of_a_server_null(base, tmp_path):
+    evidence = auditing.collect(auditing.lay(auditing.FIXTURES / "base" / base, None, tmp_path / "tree"))
+    assert {error for each in rotate_nulls(evidence) for error in list_errors(each)} == set()
 
 
 def inputs(folder: Path) -> list[Path]:

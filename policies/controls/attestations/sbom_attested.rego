@@ -267,6 +267,7 @@ failures contains {
 	some made in data.lib.releases.attestations.sbom
 	attest := made.attest
 	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
+	is_array(input.job[attest.target.job].builds)
 	some build in input.job[attest.target.job].builds
 	build.image == attest.image
 	is_array(build.platforms)

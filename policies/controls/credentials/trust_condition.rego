@@ -104,7 +104,7 @@ failures contains finding if {
 	some id, trust in _trusts
 	some what in _unrestricted(trust)
 	_pins_for(trust, what) == []
-	count([remark | some remark in trust.any_branch]) == 0
+	object.get(trust, "any_branch", []) == []
 	finding := _unchecked_finding(id, trust, what)
 }
 
@@ -122,6 +122,7 @@ failures contains finding if {
 	some id, trust in _trusts
 	some what in _unrestricted(trust)
 	_pins_for(trust, what) == []
+	is_array(trust.any_branch)
 	some remark in trust.any_branch
 	finding := _broad_alternative_finding(id, trust, what, remark)
 }
@@ -130,6 +131,7 @@ failures contains finding if {
 failures contains finding if {
 	some id, trust in _trusts
 	trust.product in {"AWS", "any"}
+	is_array(trust.any_branch)
 	some remark in trust.any_branch
 	finding := _open_role_finding(id, trust, remark)
 }

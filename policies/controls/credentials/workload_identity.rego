@@ -261,6 +261,7 @@ _is_for_other_images(job, key) if {
 _may_be_mirror(job) if {
 	job.authentication == "identity"
 	count(_deployed_keys(job)) == 0
+	is_array(job.publishes)
 	some image in job.publishes
 	object.get(image, "credential", "") == ""
 }

@@ -153,6 +153,7 @@ _uses_existing_image(id, job) if {
 } else if {
 	count(data.lib.deployed_images.pushers_before(id)) == 0
 	some field in ["attests", "publishes", "signs"]
+	is_array(job[field])
 	count(job[field]) > 0
 }
 

@@ -281,6 +281,7 @@ _is_local_copy(trace) if {
 _has_digest(builder, id) if {
 	builder == id
 } else if {
+	is_array(input.job[builder].builds)
 	some build in input.job[builder].builds
 	concat("", [build.digest_output, object.get(build, "digest_artifact", "")]) != ""
 }

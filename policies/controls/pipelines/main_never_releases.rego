@@ -359,6 +359,7 @@ _events(job) := sprintf("after job `%v`, which a push starts,", [data.lib.fixes.
 } else := sprintf("after workflow `%v`, which a push starts,", [concat("` or `", names)]) if {
 	not data.lib.pipelines.main[job.pipeline]
 	names := {name |
+		is_array(input.pipeline[job.pipeline].starts)
 		some start in input.pipeline[job.pipeline].starts
 		start.follows_push == true
 		some name in {true: [start.source], false: split(start.source, ", ")}[start.source in _workflow_titles]
@@ -369,6 +370,7 @@ _events(job) := sprintf("after job `%v`, which a push starts,", [data.lib.fixes.
 
 # Each trigger that counts as a push is the merge of a pull request.
 _on_merges(job) if {
+	is_array(input.pipeline[job.pipeline].starts)
 	starts := [start | some start in input.pipeline[job.pipeline].starts; start.cause == "push"]
 	count(starts) > 0
 	every start in starts { start.event in {"pull_request", "pull_request_target"} }

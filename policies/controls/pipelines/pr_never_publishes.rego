@@ -404,6 +404,7 @@ _site_pushes[repository] contains [doubts, id, sprintf("branch `%v`", [push.bran
 	push.branch != ""
 	not startswith(push.branch, "(")
 	push.branch != "gh-pages" # the rule above reports it
+	is_array(job.tag_creations)
 	not push.at in {tag.at | some tag in job.tag_creations}
 	changes := [touch | some touch in job.touches; touch.verb != "observe"; data.lib.jobs.on_production(touch)]
 	every touch in changes { touch.unread == true }
@@ -418,6 +419,7 @@ _may_be_site(job, branch, others) if {
 	count(others) == 0
 } else if {
 	not contains(branch, "$")
+	is_array(input.pipeline[job.pipeline].starts)
 	not branch in {name | some start in input.pipeline[job.pipeline].starts; some name in start.branches}
 	not branch in {"main", "master"}
 }
