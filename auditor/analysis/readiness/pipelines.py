@@ -77,12 +77,14 @@ def _record_deployment(footprint: Footprint, identity: str, job: Job, touch: Tou
     footprint.sets_images |= bool(touch.images) and not images
     if touch.builds_image:
         footprint.builders.setdefault("", set()).update((identity, job.pipeline))
-    if (platform := find_platform(touch)) != "kubernetes":
+    platform = find_platform(touch)
+    is_pod = platform == "task" and touch.tool in KUBERNETES_TOOLS  # a Job or a Pod passes admission control too
+    if platform != "kubernetes" and not is_pod:
         runs_images = platform in ("containers", "task") or bool(touch.images)
         (footprint.image_platforms if runs_images else footprint.other_platforms).add(touch.program or touch.tool)
         return
     footprint.on_kubernetes = True
-    if touch.images and not (touch.commits or touch.manifests):
+    if touch.images and not (touch.commits or touch.manifests or is_pod):
         footprint.command_namespaces.add(touch.namespace or "")
     destination = Target(cluster, touch.namespace or "", "")
     releases = [each for each in job.releases or () if each.at == touch.at]

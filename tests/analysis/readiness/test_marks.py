@@ -255,3 +255,10 @@ def test_a_report_with_an_edited_mark_is_rejected(team):
     team.write("report.json", api.render(replace(report, readiness=table), "json").decode())
     with pytest.raises(AuditorError, match="`readiness` does not match"):
         api.read_report(team.folder / "report.json")
+
+
+def test_a_pod_that_kubectl_runs_is_subject_to_admission_control(tmp_path):
+    team = Team(tmp_path)
+    team.edit(WORKFLOW, "goose -dir migrations up", 'kubectl run once -n prod --rm -i --image "$IMAGE@$DIGEST"')
+    marks = find_row(audit(tmp_path)).prerequisites
+    assert (marks["signatures"].mark, marks["attestations"].mark) == ("pass", "pass")
