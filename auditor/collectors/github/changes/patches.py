@@ -9,6 +9,9 @@ from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
 from auditor.readers.http.errors import RequestError
 
+_MAX_FILES = 3000
+"""GitHub lists no more files of a pull request, and does not show that it left others out."""
+
 
 class GithubPatches:
     """A `PatchReader` for the repositories of the configured owners."""
@@ -25,9 +28,10 @@ class GithubPatches:
         try:
             pages = self._open_api(owner).pages(f"/repos/{repository}/pulls/{number}/files", needs=NEEDS)
             # GitHub omits the patch of a binary, a large or an only renamed file.
-            return {file["filename"]: file.get("patch") or "" for page in pages for file in page.value}
+            patches = [(file["filename"], file.get("patch") or "") for page in pages for file in page.value]
         except RequestError, UsageError, KeyError, TypeError:
             return None
+        return dict(patches) if len(patches) < _MAX_FILES else None
 
     def _open_api(self, owner: str) -> Api:
         if owner not in self._apis:
