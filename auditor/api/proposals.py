@@ -27,7 +27,7 @@ from auditor.evidence.context import CollectContext, PatchReader, RepositoryRoot
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Evidence
 from auditor.model.gap import Gap
-from auditor.model.ids import join_id, rsplit_id
+from auditor.model.ids import join_id, split_job_pattern
 from auditor.model.record import ORGANIZATION
 from auditor.readers.text.decode import did_you_mean
 from auditor.readers.text.files import git_root
@@ -183,7 +183,7 @@ def apply_options(
     own = own if any(each.repository.lower() == own.lower() for each in proposals) else ""
     selected: dict[str, list[Candidate]] = {}
     for value in jobs:
-        repository, name = rsplit_id(value)
+        repository, name = split_job_pattern(value)
         owners = [each for each in proposals if not repository and _has_job(each, name)]
         proposal = owners[0] if len(owners) == 1 else _find_proposal(proposals, repository or own, "--job", "#", name)
         if not name.strip():

@@ -53,11 +53,15 @@ def split_id(identity: str) -> IdParts:
 def rsplit_id(identity: str) -> IdParts:
     """Split a text at its last `#`. Without `#`, the parent is empty.
 
-    Use it if the parent can contain `#`, as the name of a branch can, or if the parent is optional, as in the job
-    patterns of auditor.yaml.
+    Use it if the parent can contain `#`, as the name of a branch can.
     """
     parent, _, name = identity.rpartition("#")
     return IdParts(parent, name)
+
+
+def split_job_pattern(pattern: str) -> IdParts:
+    """Split `[REPOSITORY#]JOB` at its first `#`, because the name of a workflow can contain another one."""
+    return split_id(pattern) if "#" in pattern else IdParts("", pattern)
 
 
 def parent_of(identity: str) -> str:
@@ -107,7 +111,7 @@ def repository_of_branch(identity: str) -> str:
 
 # --- Pipelines and jobs ---
 
-_WORKFLOW_PIPELINE = re.compile(r"([^#]*#[^/#]*?\.ya?ml)(?: \(([^()]*)\))?([/#@|].*)?", re.DOTALL)
+_WORKFLOW_PIPELINE = re.compile(r"([^#]*#[^/]*?\.ya?ml)(?: \(([^()]*)\))?([/#@|].*)?", re.DOTALL)
 """Matches the three fields of `PipelineId`."""
 
 
@@ -223,6 +227,11 @@ _LABEL = re.compile(
     r"^([^#]*?) \((?:default values|\$values of [^()]*|[^()]*\.[a-z]{2,})\)(?: \(\d+\))?(?: again)*(?=$|[/#@|])"
 )
 """Matches the values files of a chart, or the file of an object."""
+_LABEL_AFTER_HASH = re.compile(
+    r"^([^#/]+/[^#/]+/(?:[^#]|#(?![A-Z]\w+/))*?) \((?:default values|\$values of [^()]*|[^()]*\.ya?ml)\)"
+    r"(?: \(\d+\))?(?: again)*(?=$|[/#@|])"
+)
+"""Matches the values files of a chart whose folder contains `#`. Unlike the `#` of an object, no kind follows it."""
 _COUNTER = re.compile(r"(#[A-Z]\w+/[^\s/]+)(?: again)+(?=$|[/#@|])|(/skipImageReferences) \d+$")
 _GOOGLE_MEMBER = re.compile(
     r"([#.]google_\w+_iam_(?:member|binding|policy)\.[\w-]+(?:\[\"[^\"]*\"\])?)([\[\]#\d]*)(?:@.+)?$"
@@ -242,7 +251,10 @@ def resource_id(identity: str) -> str:
         return identity
     if "google_" in identity:
         identity = _GOOGLE_MEMBER.sub(_without_first_position, identity)
-    return _COUNTER.sub(r"\1\2", _LABEL.sub(r"\1", identity)) if " " in identity else identity
+    if " " not in identity:
+        return identity
+    label = _LABEL.match(identity) or _LABEL_AFTER_HASH.match(identity)
+    return _COUNTER.sub(r"\1\2", label[1] + identity[label.end() :] if label else identity)
 
 
 def _without_first_position(member: re.Match[str]) -> str:

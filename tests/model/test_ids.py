@@ -4,6 +4,7 @@ import itertools
 
 import pytest
 
+from auditor.analysis.scope.declared import lists_job
 from auditor.model import ids
 from auditor.model.ids import container_finder, container_of
 
@@ -26,6 +27,11 @@ JOB = "my-org/shop#ci.yml (push, tag)/release/build"
         (ids.split_id, f"{JOB}#TOKEN", ("my-org/shop", "ci.yml (push, tag)/release/build#TOKEN")),
         (ids.rsplit_id, "my-org/shop@fix#1#ruleset 7", ("my-org/shop@fix#1", "ruleset 7")),
         (ids.rsplit_id, "ci.yml/build", ("", "ci.yml/build")),
+        (ids.split_job_pattern, "ci.yml/build", ("", "ci.yml/build")),
+        (ids.split_job_pattern, "my-org/shop#c#.yml/build", ("my-org/shop", "c#.yml/build")),
+        (ids.parse_pipeline_id, "my-org/shop#c#.yml (push)/build", ("my-org/shop#c#.yml", "push", "/build")),
+        (ids.resource_id, "my-org/shop/c#/web (prod.yaml)#Rollout/web", "my-org/shop/c#/web#Rollout/web"),
+        (ids.resource_id, "my-org/shop#ci.yml/deploy (prod.yaml)", "my-org/shop#ci.yml/deploy (prod.yaml)"),
         (ids.split_branch_id, "my-org/shop@release@2", ("my-org/shop", "release@2")),
         (ids.repository_of_branch, "my-org/shop@main#ruleset 7", "my-org/shop"),
         (ids.repository_of_branch, "my-org/shop#environments/a@b", "my-org/shop"),
@@ -33,6 +39,14 @@ JOB = "my-org/shop#ci.yml (push, tag)/release/build"
 )
 def test_each_function_returns_its_part_of_an_id(function, identity, expected):
     assert function(identity) == expected
+
+
+@pytest.mark.parametrize(
+    ("pattern", "expected"),
+    [("c#.yml/build", True), ("my-org/shop#c#.yml/build", True), ("my-org/pay#c#.yml/build", False), (".yml/*", False)],
+)
+def test_a_pattern_lists_a_job_whose_workflow_has_a_hash_in_its_name(pattern, expected):
+    assert lists_job(pattern, "my-org/shop#c#.yml/build") == expected
 
 
 def test_built_ids_have_the_stored_form():

@@ -36,7 +36,7 @@ _PRODUCTION = re.compile("|".join(sorted(CLEAR_PRODUCTION_WORDS, reverse=True)),
 _MAX_TEXT = 8192
 _MAX_DEPTH = 4
 
-_PROGRAM = re.compile(r"[\w@:+~./\\-]+")
+_PROGRAM = re.compile(r"[\w#@:+~./\\-]+")
 _SUBCOMMAND = re.compile(r"(?:[a-z]{1,16}|[a-z]\d[a-z]?)(?:[:_.-](?:[a-z]{1,16}|[a-z0-9]{1,4}))*")
 _TASK = re.compile(r"[\w:@][\w:@./-]*")
 _OPTION = re.compile(r"--[A-Za-z][\w.-]*|-[A-Za-z][\w.-]*(?==)|-[A-Za-z]{1,4}$|-[a-z]+(?:-[a-z]+)+$|-[A-Za-z]")

@@ -36,7 +36,7 @@ from auditor.config import NAME, OTHER_NAME, find, load, schedules
 from auditor.config.kept_lists import keep_lists
 from auditor.errors import AuditorError, UsageError
 from auditor.model.control import PROCESSES, Process
-from auditor.model.ids import rsplit_id
+from auditor.model.ids import split_job_pattern
 from auditor.readers import github_servers
 from auditor.readers.git.missing import NOT_IN_SPARSE_CHECKOUT, missing_parts
 from auditor.readers.http.address import find_url_problem
@@ -309,7 +309,9 @@ def _answer_for_hosted(repositories: str, options: _Options) -> Answers:
     of their clones, an option without a repository applies to all of them."""
     runtime, own = common.open_runtime(), find_own_repository(current_folder())
     default = own if fnmatchcase(own.lower(), repositories.lower()) else repositories
-    prefixes = [rsplit_id(job).parent for job in options.jobs] + [name.rpartition("=")[0] for name in options.systems]
+    prefixes = [split_job_pattern(job).parent for job in options.jobs] + [
+        name.rpartition("=")[0] for name in options.systems
+    ]
     named = dict.fromkeys(prefix or default for prefix in prefixes)
     can_read = runtime.is_replay or not (runtime.offline or collectors.load("github").without_credentials())
     has_servers = bool(runtime.contexts or runtime.registries)

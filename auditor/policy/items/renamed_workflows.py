@@ -14,7 +14,7 @@ from auditor.analysis.scope.services import get_entry
 from auditor.model.configuration import WaiverSpec
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
-from auditor.model.ids import join_id, local_name, parse_pipeline_id, remove_label, repository_of, rsplit_id
+from auditor.model.ids import join_id, local_name, parse_pipeline_id, remove_label, repository_of, split_job_pattern
 from auditor.policy.fold import SubjectResult
 from auditor.policy.waivers import matches, matches_any
 
@@ -76,7 +76,7 @@ class RenamedWorkflows:
 
     def _is_listed(self, workflow: str) -> bool:
         jobs = get_entry(self._evidence.scope, workflow).jobs
-        names = (remove_label(rsplit_id(job).name.partition("/")[0]) for job in jobs)
+        names = (remove_label(split_job_pattern(job).name.partition("/")[0]) for job in jobs)
         return matches_any(names, local_name(workflow))
 
     @cached_property

@@ -12,7 +12,7 @@ from auditor.model.place import At
 from auditor.readers.shell.state import State
 from auditor.words import clip
 
-_FILE = r"(?>\$\{\{[^{}]*\}\}|[\w$~{}./-])++(?<=\w)"
+_FILE = r"(?>\$\{\{[^{}]*\}\}|[\w#$~{}./-])++(?<=\w)"
 _CALL = re.compile(rf"(?:(bash|bun|node|perl|pwsh|python[\d.]*|ruby|sh|tsx|zsh)(?: -[a-bd-lnu-z]+)* )?({_FILE})(?: |$)")
 _SEPARATOR = re.compile(r"[=:@]")
 _SUFFIX = re.compile(r"\.(?:(?:ba|z)?sh|[cm]?[jt]s|pl|ps1|py|rb)$")

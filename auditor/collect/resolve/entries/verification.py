@@ -13,7 +13,7 @@ from auditor.analysis.vocabulary.stages import ends_with_other_environment
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
 from auditor.model.gap import Gap, gap_at
-from auditor.model.ids import is_within, local_name, prefixes, repository_of, rsplit_id
+from auditor.model.ids import is_within, local_name, prefixes, repository_of, split_job_pattern
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.words import clip, shorten_list
@@ -93,7 +93,7 @@ def _verify_jobs(
             reason = f"`services` lists jobs of {service.name}, but its pipelines were not read."
             yield explain_unread(at, reason, _READ_PIPELINES, "entry.unread-jobs", values=(service.name,))
             return
-        name = remove_variants(rsplit_id(pattern).name.partition("/")[0])
+        name = remove_variants(split_job_pattern(pattern).name.partition("/")[0])
         files = (file for file in audited.rejected if is_within(file, repository))
         if file := min((file for file in files if matches_any([name], file.rpartition("/")[2])), default=""):
             reason = f"`services` lists the job `{clip(pattern)}`, but {file} is invalid."
@@ -113,7 +113,7 @@ def _suggest_job(pattern: str, jobs: list[str], get_title: Callable[[str], str])
     ids = {local_name(remove_variants(identity)): identity for identity in sorted(jobs, reverse=True)}
     if not ids:
         return "Remove it, or add its pipeline to `sources`."
-    written = rsplit_id(pattern).name
+    written = split_job_pattern(pattern).name
     last = written.rpartition("/")[2].lower()
     by_last = group_by(sorted(ids), lambda name: name.rpartition("/")[2].lower())
     similar = by_last.get(last) or [name for name in ids if get_title(ids[name]).lower() == last]

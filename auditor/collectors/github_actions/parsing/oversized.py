@@ -11,7 +11,7 @@ from auditor.readers.text import files
 
 MAX_BYTES = 512_000
 """GitHub starts no run of a larger file."""
-_CALL = re.compile(rb"""\n[ \t]+uses:[ \t]*["']?[.$]/\.github/workflows/([\w.-]+)""")
+_CALL = re.compile(rb"""\n[ \t]+uses:[ \t]*["']?[.$]/\.github/workflows/([\w#.-]+)""")
 _OWN_EVENT = re.compile(rb"\b(?:push|pull_request\w*|release|schedule|workflow_run|\w+_dispatch)\b")
 
 

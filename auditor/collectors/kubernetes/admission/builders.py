@@ -5,7 +5,7 @@ import re
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.collectors.kubernetes.patterns.regexps import search_globs
 
-_WORKFLOW = re.compile(r"https://github\.com/[\w.-]+/[\w.-]+/\.github/workflows/[\w.-]+@[^@]*")
+_WORKFLOW = re.compile(r"https://github\.com/[\w.-]+/[\w.-]+/\.github/workflows/[\w#.-]+@[^@]*")
 
 PATHS = {"https://slsa.dev/provenance/v1": "runDetails.builder.id", "https://slsa.dev/provenance/v0.2": "builder.id"}
 
