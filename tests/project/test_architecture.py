@@ -237,7 +237,7 @@ IMPORTS = {
     "analysis.migrations": "migrations",
     "analysis.migrations.(__init__|presence)": "all",
     "analysis.migrations.(documents|policy_sentences|repository_reader|topics)": WITH_SOURCES,
-    "analysis.reconciliation": "workflow gocdnext manifests kustomize chart",
+    "analysis.reconciliation": "workflow gocdnext manifests kustomize chart migrations",
     "analysis.reconciliation.fields": "manifests kustomize",
     "analysis.oidc_subjects": "terraform",
     "analysis.(people|settings.(__init__|rules)|steps|tools)": "workflow gocdnext",

@@ -128,28 +128,6 @@ acting_words: [chart, command, container, image, manifest, mutat, patch, script]
 
 # Rule 3: migrations
 
-# Patterns of the commands that mention migrations.
-migrating:
-  - '\b(?:alembic|dbmate|dropdb|flyway|goose|liquibase|sqitch)\b'
-  - '\b(?:psql|mysql) .{0,500}(?:\bdrop |\.sql\b)'
-  - '\bdb[ :_-](?:push|reset|drop|wipe|up|down|sync|rollback|fresh|setup|schema)\b'
-  - '\bschema[ :_-](?:up|sync|drop|load|apply|push|reset)'
-  - migrat
-
-# Programs that only handle files, texts or the status of other objects.
-inert_programs: ["#", "[", "[[", ack, ag, cat, cd, chmod, cp, echo, export, find, gh, git, grep, jq, ln, ls, mkdir, mv,
-  printf, rg, rm, sed, sleep, tar, test, touch, unzip, wget, yq]
-
-# Subcommands that only list, create or await migrations.
-no_migration: [check, create, describe, diff, generate, get, help, history, info, install, lint, list, logs, make,
-  makemigrations, new, pending, plan, show, showmigrations, status, validate, verify, version, wait]
-
-# Options with which a command changes no database.
-reporting_options: [--check, --create-only, --dry, --dry-run, --help, --list, --plan, --pretend, --status, --version]
-
-# Parts of a word that turn migrations off, as in `--skip-migrations`.
-negations: [disable, disabled, "false", "no", skip]
-
 # Objects whose names have another meaning.
 other_schemas: ["*kafka*", "*kubevirt.io/*", migration.k8s.io/*, platform.confluent.io/*, storagemigration.k8s.io/*]
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.reconciliation.exemptions import hash_content, is_listed, list_migrating, list_words
+from auditor.analysis.reconciliation.exemptions import is_listed, list_words
 from auditor.analysis.reconciliation.texts import hash_node, list_images, walk
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.model.place import At
@@ -22,7 +22,7 @@ def name_kind(node: Node) -> str:
 
 
 def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn) -> Iterator[Unaccounted]:
-    """Yield the first-party images and the migrations of an object, and the object itself if it changes workloads."""
+    """Yield the first-party images of an object, and the object itself if it changes workloads or a schema."""
     kind = name_kind(node)
     if is_listed("only_name_images", kind) or is_listed("deliveries", kind) or not node.text_at("apiVersion"):
         return
@@ -37,26 +37,10 @@ def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn)
     yield from (replace(describe(at), rule="image", text=image) for image, at in images)
     if is_policy:
         return
-    if images:  # the migrations of third-party software do not concern a service
-        for container, command, at, is_hook in _list_commands(node):
-            known = hash_content(command)
-            yield replace(describe(at), rule="migration", text=container, known=known, is_hook=is_hook)
     if any(word in kind.lower() for word in ("migrat", "schema")) and not is_listed("other_schemas", kind):
         yield replace(describe(node), rule="migration", known=hash_node(node))
     elif is_listed("deploying_objects", kind) or (not images and _changes_workload(kind, node)):
         yield replace(describe(node), known=hash_node(node))
-
-
-def _list_commands(root: Node) -> Iterator[tuple[str, str, Node, bool]]:
-    """Yield the container, the command and the node of each migration, and whether a lifecycle hook runs it."""
-    for _, container in walk(root):
-        if container.get("image") is None:
-            continue
-        hooks = (hook.get("exec") for _, hook in container.pairs("lifecycle"))
-        for node in (container, *filter(None, hooks)):
-            words = [word for key in ("command", "args") for word in node.children(key)]
-            if commands := list(list_migrating(" ".join(word.text for word in words))):
-                yield container.text_at("name"), "\n".join(commands), words[0], node is not container
 
 
 def _changes_workload(kind: str, root: Node) -> bool:

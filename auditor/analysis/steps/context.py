@@ -9,7 +9,7 @@ import re
 from collections.abc import Callable, Mapping
 from typing import Literal, NamedTuple
 
-from msgspec import Struct, UnsetType, field
+from msgspec import UNSET, Struct, UnsetType, field
 
 from auditor.analysis.steps.files.storage import Sbom, Storage
 from auditor.analysis.steps.files.workspace import Workspace, join_path
@@ -23,6 +23,7 @@ from auditor.analysis.vocabulary.secrets import (
     is_for_kubernetes,
     may_deploy_with,
     mentions_infrastructure,
+    names_database_login,
 )
 from auditor.model.facts.actions import (
     Attest,
@@ -658,6 +659,12 @@ class JobContext(Struct, kw_only=True):
         names = ((secret, name) for secret in self.secrets for name in (secret, *self.key_variables.get(secret, ())))
         return sorted({secret for secret, name in names if is_wanted(name) and not is_for_image_registry(name)})
 
+    def has_database_login(self, command: str) -> bool:
+        """Return whether a command of the current step gets a secret for a database."""
+        given = [("", command), *((name, " ".join(values)) for name, values in self.variables.items())]
+        names = [each for name, text in given for secret in self.secrets_in(text) for each in (name, secret)]
+        return any(map(names_database_login, [*names, *(self.secrets if self.exports_secrets else ())]))
+
     def may_deploy_with(self, secret: str) -> bool:
         """Return whether the use or the name of a secret suggests access to a server, cluster or hosting platform."""
         return secret in self.key_variables or may_deploy_with(secret)
@@ -711,7 +718,8 @@ class JobContext(Struct, kw_only=True):
         message, which therefore quotes only the outline."""
         command = remove_marks(command) or "-"
         message = remove_marks(message).replace(f"`{command}`", f"`{self.outline(command)}`")
-        remark = UnknownCommand(message=message, at=at, command=command, runs=runs)
+        has_login = self.has_database_login(command) or UNSET
+        remark = UnknownCommand(message=message, at=at, command=command, runs=runs, has_database_login=has_login)
         if remark not in self.actions.unknown_effects and len(self.actions.unknown_effects) < 100:
             self.actions.unknown_effects.append(remark)
 

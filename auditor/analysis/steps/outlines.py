@@ -11,7 +11,7 @@ import re
 from collections.abc import Iterator
 from itertools import dropwhile
 
-from auditor.analysis.reconciliation.exemptions import list_migrating, list_words
+from auditor.analysis.reconciliation.shapes.migrations import NEGATIONS, NO_MIGRATION, TOOL_NAMES
 from auditor.analysis.steps.commands.launcher_names import LAUNCHERS
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.tools.declared import skip_interpreter
@@ -30,7 +30,7 @@ _STEMS = "|".join(sorted(_LISTS.words("stems")))
 _EXTENSIONS = "|".join(sorted(_LISTS.words("extensions")))
 _SUBCOMMAND_WORDS = _LISTS.mapping("subcommand_words")
 _WITHOUT_SUBCOMMANDS = _LISTS.words("without_subcommands") | HTTP_CLIENTS
-_WORDS = _LISTS.words("purposes") | STAGE_WORDS | list_words("no_migration") | list_words("negations")
+_WORDS = _LISTS.words("purposes") | STAGE_WORDS | NO_MIGRATION | NEGATIONS
 _STEM = re.compile(f"(?i)(?:auto|es|pre|post|re)?(?:{_STEMS})(?:ments?|ions?|ing|e?[drs]?)")
 _PRODUCTION = re.compile("|".join(sorted(CLEAR_PRODUCTION_WORDS, reverse=True)), re.IGNORECASE)
 _MAX_TEXT = 8192
@@ -149,7 +149,7 @@ def _find_meaningful_words(text: str) -> Iterator[_Part]:
     """Yield the listed words and stems in a text."""
     for match in _WORD.finditer(text):
         word = match[0]
-        if word.lower() in _WORDS or (word.islower() and find_program(word) and any(list_migrating(word))):
+        if word.lower() in _WORDS or (find_program(word) and (word in TOOL_NAMES or "migrat" in word)):
             yield match.start(), match.end(), word
         elif stem := _STEM.search(word):
             yield match.start() + stem.start(), match.start() + stem.end(), stem[0]

@@ -247,7 +247,7 @@ def _read_objects(
     workloads, rollout_items = find_rollout_objects(located, identity)
     migrations = _find_migrations(planned, located, owner, context) if spec.production else []
     promotions = list_promotions(located)
-    listed = list_items(located, identity, owner, context.scope) if spec.production else []
+    listed = list_items(located, identity, owner, context) if spec.production else []
     if has_deployment_values(spec):
         workloads = _add_rollout_modes(workloads, containers, chart, owner, context)
     return RenderedChart(

@@ -4,25 +4,30 @@ from collections.abc import Iterator, Sequence
 
 from msgspec.structs import replace
 
+from auditor.analysis.reconciliation.containers import list_container_items, read_surroundings
 from auditor.analysis.reconciliation.objects import identify_items, list_object_items
 from auditor.analysis.scope.declared import matches_images
 from auditor.collectors.helm import EXAMPLE_DIGEST, ChartSpec
 from auditor.collectors.helm.rendered_chart import RenderedChart
 from auditor.collectors.helm.rendered_objects import Located
-from auditor.model.configuration import Scope
+from auditor.evidence.context import CollectContext
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.model.ids import id_prefix
 from auditor.readers.text.images import is_first_party
 
 
-def list_items(located: Sequence[Located], chart: str, owner: str, scope: Scope) -> list[tuple[str, Unaccounted]]:
+def list_items(
+    located: Sequence[Located], chart: str, owner: str, context: CollectContext
+) -> list[tuple[str, Unaccounted]]:
     """Return the items of the chart with an ID, including those that a control will evaluate."""
 
     def is_own(image: str) -> bool:
-        return matches_images(scope.production.images, image) or bool(is_first_party(image, owner))
+        return matches_images(context.scope.production.images, image) or bool(is_first_party(image, owner))
 
     items = (item for obj, at in located for item in list_object_items(obj.node, obj.namespace, at, is_own))
-    return list(identify_items(id_prefix(chart), (replace(item, chart=chart) for item in items)))
+    around = read_surroundings([(obj.kind, obj.name, obj.node) for obj, _ in located], is_own, context)
+    commands = (item for obj, at in located for item in list_container_items(obj.node, obj.namespace, at, around))
+    return list(identify_items(id_prefix(chart), (replace(item, chart=chart) for item in (*items, *commands))))
 
 
 def list_declared_digests(

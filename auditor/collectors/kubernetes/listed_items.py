@@ -12,10 +12,12 @@ from auditor.analysis.kubernetes.applied.sources import EXTERNAL_FILE, list_over
 from auditor.analysis.kubernetes.generators import fill
 from auditor.analysis.kubernetes.hooks import is_skipped
 from auditor.analysis.kubernetes.objects import Manifests, Object
+from auditor.analysis.reconciliation.containers import list_container_items, read_surroundings
 from auditor.analysis.reconciliation.fields import list_delivery_fields, list_kustomization_fields
 from auditor.analysis.reconciliation.objects import IsOwn, identify_items, list_object_items
 from auditor.analysis.reconciliation.texts import hash_node, list_images
 from auditor.analysis.scope.declared import matches_any
+from auditor.collectors.kubernetes.manifests.delivery.variable_generators import generated_objects
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.kubernetes import Workload
 from auditor.model.facts.reconciliation import Unaccounted
@@ -48,7 +50,7 @@ class ListedItems:
 
     def list_facts(self, cluster: str) -> Iterator[tuple[str, Unaccounted]]:
         """Yield the items with their IDs, including those that a control will evaluate."""
-        items = [*self._list_in_objects(), *self._list_in_kustomizations()]
+        items = [*self._list_in_objects(), *self._list_in_containers(), *self._list_in_kustomizations()]
         if self._deliveries is not None:
             for delivery in self._deliveries.list_production():
                 if delivery.decision.rule.result == "production":
@@ -79,6 +81,26 @@ class ListedItems:
         deliveries = self._deliveries.list_production()
         kinds = {each.source.by.kind for each in deliveries if obj.document.uri in self._deliveries.list_files(each)}
         return bool(kinds) and "Kustomization" not in kinds
+
+    def _list_in_containers(self) -> Iterator[Unaccounted]:
+        delivered = set[str]().union(*self._manifests.delivered.values())
+        objects = [
+            obj
+            for obj in self._manifests.objects
+            if self._is_production(obj.namespace) or (not obj.namespace and obj.document.uri in delivered)
+            if not (obj.generated or obj.omitted)
+        ]
+        generated = (
+            obj
+            for file, node in self._manifests.kustomizations
+            for obj in generated_objects([node], file, self._context.root / file.uri, self._context, with_changes=True)
+        )
+        named = [(obj.kind, obj.name, obj.node) for obj in (*objects, *generated)]
+        around = read_surroundings(named, self._is_own, self._context)
+        for obj in objects:
+            for item in list_container_items(obj.node, obj.namespace, obj.at, around):
+                if not self._is_never_applied(obj):
+                    yield replace(item, workloads=self._list_neighbors(obj))
 
     def _list_neighbors(self, obj: Object) -> list[str]:
         """Return the workload of an object, or else those of its namespace."""

@@ -33,6 +33,7 @@ from auditor.evidence.collected import Search, gaps_of_searches
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import At, Fact, Gap
 from auditor.model.evidence import Assumed
+from auditor.model.facts.migrations import Migration
 from auditor.model.facts.repository import Ownership, Repository, RiskPath, RuleFile
 from auditor.model.question import AnswerType, Topic
 from auditor.readers.folders import walk_names
@@ -153,7 +154,12 @@ def _search_migrations(
 
         unreadable |= select_possible(missing, tree.repository.root, tree.files, is_declared=bool(declarations))
     is_deployed = partial(context.deploys_each_merge, tree.repository.name)
-    yield from facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed)
+    found = list(facts(tree.repository, tree.files, unreadable, tree.folder_links, context, declared, is_deployed))
+    yield from found
+    if folders := {item[1].folder for item in found if isinstance(item, tuple) and isinstance(item[1], Migration)}:
+        from auditor.analysis.reconciliation.image_sources import list_source_items
+
+        yield from list_source_items(tree.repository, tree.files, sorted(folders), context)
     for path in tree.submodules:
         yield from _submodule_migrations(tree, path, declarations, declared.met, context)
     for number, entry in entries.items():

@@ -167,6 +167,8 @@ class UnknownCommand(Remark, frozen=True, kw_only=True):
     runs: UnknownRun = ""
     """What else is known: it runs commands whose text is `hidden`, a `push` of images, `containers` at an unknown
     target, or a `deployment` in another system."""
+    has_database_login: bool | UnsetType = UNSET
+    """`true` if it gets a secret for a database. Missing otherwise."""
 
     @property
     def known(self) -> str:

@@ -13,28 +13,32 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     """Something that can change what production runs, and that no control has evaluated. Each item has a gap, so that
     its services get no ✓ for the prerequisites that it can affect.
 
-    ID: `CLUSTER/unaccounted/NAME`, or `CHART#unaccounted/NAME`, or `JOB/unaccounted/NAME`.
+    ID: `CLUSTER/unaccounted/NAME`, or `CHART#unaccounted/NAME`, or `JOB/unaccounted/NAME`, or
+    `MIGRATION_FOLDER/unaccounted/NAME`.
     """
 
     rule: ItemRule
     """`image`: the name of a first-party image; `digest`: the digest of a synced chart, if only `auditor.yaml`
     sets it; `field`: a field of a delivery or kustomization; `object`: an object of
-    an unknown kind that deploys or changes workloads; `migration`: a command or object that mentions migrations;
+    an unknown kind that deploys or changes workloads; `migration`: a command, setting or object that may change a schema;
     `image_command`: a command of the release that may change the digest of its image."""
     kind: str
-    """Kind of the object that contains it, or `kustomization`, or `job`."""
+    """Kind of the object that contains it, or `kustomization`, `job` or `file`."""
     name: str
-    """Name of this object or job. For a kustomization, its folder."""
+    """Name of this object or job. For a kustomization or file, its path."""
     text: str = ""
-    """The image reference, the path of the field, or the name of the container or program. Empty for a whole object."""
+    """The image reference, the path of the field, or the name of the container, program or setting. Empty for a whole object."""
     known: str = ""
     """Hash of its content, which can contain secrets. Empty for an image."""
     is_setting: bool = False
-    """For an image: whether a delivery sets it, so that other files can add a tag or digest."""
+    """For an image: whether a delivery sets it, so that other files can add a tag or digest. For a migration:
+    whether it is a variable or property."""
     is_known: bool = False
     """For a command of a release: whether it is built in, so that a description under `tools` cannot change its effect."""
     is_hook: bool = False
     """For a migration: whether a lifecycle hook of the container runs it."""
+    command: str = ""
+    """For a migration in a container or entry point: the outline of the first command that is not recognized."""
     namespace: str = ""
     """Namespace of the object, or the destination of the delivery. Empty if there is none."""
     delivery: str = ""
@@ -46,4 +50,5 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     workloads: list[str] = []
     """IDs of the first-party workloads that it can affect. Empty if these are unknown, and for charts and jobs."""
     images: list[str] = []
-    """For a kustomization: the first-party images of its workloads, also of those that could not be evaluated."""
+    """For a kustomization: the first-party images of its workloads, also of those that could not be evaluated. For a
+    container with an unknown command: its image, if the item counts only for a service with migrations."""

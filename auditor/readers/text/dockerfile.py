@@ -1,6 +1,8 @@
 """Parse a Dockerfile into stages and instructions. Variables are not replaced."""
 
+import json
 import re
+import shlex
 from collections.abc import Iterator
 
 from msgspec import Struct
@@ -9,6 +11,7 @@ from auditor.readers.text.text_cache import cache_syntax_trees
 
 # upstream: moby/buildkit frontend/dockerfile/parser/parser.go, since 0.10
 _DIRECTIVE = re.compile(r"[ \t]*#[ \t]*(?i:(syntax|escape|check))[ \t]*=[ \t]*(\S.*)")
+START = ("ENTRYPOINT", "CMD")
 _INSTRUCTION = re.compile(r"\s*(\S+)((?>\s+--\S+)*+)(.*)")
 _QUOTE_OR_HEREDOC = re.compile(
     r"""\\.|"(?>\\.|[^"\\])*+"?|'[^']*+'?|(?<!\S)\d*+<<(?P<dash>-?)\s*+["']?(?P<end>[\w.-]++)["']?(?!\S)"""
@@ -77,6 +80,15 @@ def parse_dockerfile(text: str) -> Dockerfile:
         base, keyword, name, *_ = *instructions[start].arguments.split(), "", "", ""
         stages.append(Stage(base, name.lower() if keyword.upper() == "AS" else "", instructions[start + 1 : end]))
     return Dockerfile(instructions, tuple(stages))
+
+
+def read_start(given: dict[str, str]) -> str:
+    """Return the command with which a container starts. `given`: the arguments of the last instruction with each name.
+    Raises ValueError and TypeError."""
+    values = [given[name] for name in START if name in given]
+    if values and not values[0].startswith("["):
+        return values[0]
+    return shlex.join(word for each in values for word in (json.loads(each) if each[:1] == "[" else ["sh", "-c", each]))
 
 
 def _read_instructions(lines: list[str]) -> Iterator[Instruction]:

@@ -4,8 +4,8 @@
 #   - In every pipeline, the control fails for commands such as `down`, `undo`, `rollback`, `revert`, `redo`,
 #     `reset`, `downgrade`, `repair`, `clean`, `drop` and `force`.
 #   - In production, it also fails for other commands that can delete data without a migration, such as
-#     `prisma db push --force-reset`, `rails db:schema:load` and `typeorm schema:sync`. Options in the
-#     configuration file of a tool are not evaluated.
+#     `prisma db push --force-reset`, `rails db:schema:load` and `typeorm schema:sync`. The result is unknown
+#     for an unlisted setting or command, such as `cleanDisabled=false` or an unknown program in a hook.
 #   - The control also finds these commands if they run through `kubectl exec`, `docker run`, `npx`, Maven and
 #     Gradle. The control also fails if `psql` runs a down migration.
 #   - `helm rollback` is allowed, because it reverts a deployment and not a migration.

@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.analysis.reconciliation.exemptions import list_migrating
+from auditor.analysis.reconciliation.shapes.migrations import list_schema_commands
 from auditor.analysis.steps.effects.unknown_effects import suggests_deployment
 from auditor.analysis.steps.outlines import outline_command, outline_requests
 
@@ -53,7 +53,7 @@ def test_an_outline_suggests_the_same_effects_as_its_command(arguments):
     command = f"zork -x {arguments}"
     outline = outline_command(command)
     assert suggests_deployment(outline) == suggests_deployment(command)
-    assert any(list_migrating(outline)) == any(list_migrating(command))
+    assert any(list_schema_commands(outline)) == any(list_schema_commands(command))
 
 
 @pytest.mark.parametrize(

@@ -160,6 +160,30 @@ def test_a_manifest_that_mentions_migrations_needs_an_evaluated_one(tmp_path, fi
     assert ["migration" in each.id for each in found] == [True] * count
 
 
+MIGRATION = {"migrations/001.sql": "-- +goose Up\nCREATE TABLE a (id int);\n"}
+HOOK = other("batch/v1/Job", f"{{template: {{spec: {{containers: [{{name: a, image: '{PINNED}', args: [tidy]}}]}}}}}}")
+TIDY = "tools: [{programs: [tidy], commands: {'*': {effect: none}}}]"
+CREATING = {
+    "app/shop.yaml": deployment("envFrom: [{configMapRef: {name: shop}}]"),
+    "app/kustomization.yaml": "resources: [shop.yaml]\nconfigMapGenerator: [{name: shop, literals: [DDL_AUTO=create]}]",
+}
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        (HOOK | MIGRATION, "unknown"),
+        (HOOK, "not_applicable"),
+        (HOOK | MIGRATION | {"auditor.yaml": SCOPE + TIDY}, "pass"),
+        (MIGRATION | {"flyway.conf": "flyway.cleanDisabled=false"}, "unknown"),
+        (MIGRATION | CREATING, "unknown"),
+    ],
+)
+def test_an_unlisted_command_or_setting_gives_a_service_with_migrations_one_question(tmp_path, files, expected):
+    report = audit(tmp_path, {"Dockerfile": 'FROM a\nCMD ["shop"]', **files})
+    assert (mark(report, "migrations"), len(questions(report))) == (expected, expected == "unknown")
+
+
 def release(build="true", deploy="true", tools=""):
     workflow = f"""
 on: {{push: {{branches: [main]}}}}
@@ -209,6 +233,19 @@ COPY = 'tools: [{programs: [shopctl], commands: {copy: {effect: copy, source: "{
 )
 def test_a_job_that_mentions_migrations_needs_a_description(tmp_path, command, tools, expected):
     assert status(audit(tmp_path, release(deploy=command, tools=tools)), "migrations.forward_only") == {expected}
+
+
+@pytest.mark.parametrize(
+    ("step", "count"),
+    [
+        ("tidy", 0),
+        ("tidy\n        env: {DATABASE_URL: '${{ secrets.SHOP }}'}", 1),
+        ("python manage.py tidy ${{ secrets.DB_PASSWORD }}", 1),
+        ("python manage.py collectstatic ${{ secrets.DB_PASSWORD }}", 0),
+    ],
+)
+def test_a_step_with_the_credential_of_a_database_needs_a_recognized_command(tmp_path, step, count):
+    assert len(questions(audit(tmp_path, release(deploy=step) | MIGRATION))) == count
 
 
 @pytest.mark.parametrize(

@@ -20,7 +20,7 @@ def reconcile(
     facts: Mapping[str, Mapping[str, Any]], gaps: Sequence[Gap], scope: Scope
 ) -> tuple[dict[str, Unaccounted], list[Gap]]:
     """Return the items that no control evaluates, and their gaps."""
-    found = dict(list_job_items(facts["job"], scope))
+    found = dict(list_job_items(facts["job"], scope, has_migrations=bool(facts["migration"])))
     added = [gap for name, item in found.items() for gap in list_gaps(name, item, facts)]
     if facts["unaccounted"]:
         accounts = Accounts(facts, gaps, scope)

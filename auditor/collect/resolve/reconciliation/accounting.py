@@ -10,8 +10,9 @@ from auditor.model.configuration import Scope
 from auditor.model.facts.kubernetes import Workload
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.model.gap import Gap
-from auditor.model.ids import resource_id
+from auditor.model.ids import repository_of, resource_id
 from auditor.model.question import UNLISTED_NAMESPACES_SUFFIX
+from auditor.model.record import group_by
 from auditor.readers.text.images import split
 
 _UNREAD = frozenset({"workload", "workload.containers", "chart.containers"})
@@ -36,11 +37,10 @@ class Accounts:
             self._versions.setdefault(name_image(name) or name, set()).add((tag, digest))
         self._objects = {(fact.kind, fact.name, each.at) for fact in workloads for each in fact.containers or ()}
         self._has_services = bool(self._charts) or any(each.own for it in workloads for each in it.containers or ())
-        self._migrations = {
-            (fact.chart or fact.namespace, fact.kind, fact.name, command.container)
-            for fact in facts["workload_migration"].values()
-            for command in fact.commands
-        }
+        self._migrations = group_by(
+            ((fact, command) for fact in facts["workload_migration"].values() for command in fact.commands),
+            lambda pair: (pair[0].chart or pair[0].namespace, pair[0].kind, pair[0].name, pair[1].container),
+        )
         unread = [gap for gap in gaps if gap.kind in _UNREAD and gap.origin == "file"]
         self._asked = {gap.path for gap in unread}
         self._asked_at = {(gap.source, gap.line): gap for gap in reversed(unread)}
@@ -63,12 +63,27 @@ class Accounts:
                 return True
         if item.rule == "image":
             return self._covers_image(item)
+        if item.rule == "migration" and (item.kind == "file" or item.is_setting):
+            return False
         if item.rule == "migration" and item.text:
-            key = (item.chart or item.namespace or "default", item.kind, item.name, item.text)
-            return key in self._migrations and not item.is_hook
+            return self._covers_container(item)
         if item.rule == "migration":
             return not (item.chart or item.workloads or self._charts)
         return not (self._has_services or item.images)
+
+    def _covers_container(self, item: Unaccounted) -> bool:
+        if item.images and not self._has_migrations(item.images[0]):
+            return True
+        key = (item.chart or item.namespace or "default", item.kind, item.name, item.text)
+        commands = [] if item.is_hook else [command for _, command in self._migrations.get(key, ())]
+        return any(each.unread or not item.command for each in commands)  # an unread one has a question already
+
+    def _has_migrations(self, image: str) -> bool:
+        """Return whether a repository that builds an image has migrations. If none is known, any repository counts."""
+        jobs = self._facts["job"].items()
+        builders = {repository_of(name) for name, job in jobs if any(each.image == image for each in job.builds or ())}
+        prefixes = tuple(f"{name}/" for name in builders) or ""
+        return any(identity.startswith(prefixes) for identity in self._facts["migration"])
 
     def _covers_image(self, item: Unaccounted) -> bool:
         if (item.kind, item.name, item.at) in self._objects:  # the image of an evaluated container

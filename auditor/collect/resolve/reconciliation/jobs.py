@@ -1,11 +1,12 @@
-"""List the commands of production jobs that mention migrations, and those of releases that may change a digest."""
+"""List the commands of production jobs that may change a schema, and those of releases that may change a digest."""
 
 from collections.abc import Iterator, Mapping
 
 from msgspec.structs import replace
 
-from auditor.analysis.reconciliation.exemptions import hash_content, is_listed, list_migrating
+from auditor.analysis.reconciliation.exemptions import hash_content, is_listed
 from auditor.analysis.reconciliation.objects import identify_items
+from auditor.analysis.reconciliation.shapes.migrations import is_harmless, list_schema_commands
 from auditor.analysis.scope.declared import on_production
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
@@ -15,8 +16,8 @@ from auditor.model.facts.reconciliation import ItemRule, Unaccounted
 from auditor.model.place import At
 
 
-def list_job_items(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, Unaccounted]]:
-    """Yield the commands whose effect no control evaluates, with their IDs."""
+def list_job_items(jobs: Mapping[str, Job], scope: Scope, *, has_migrations: bool) -> Iterator[tuple[str, Unaccounted]]:
+    """Yield the commands whose effect no control evaluates, with their IDs. `has_migrations`: the audit found some."""
     signed: dict[str, set[str]] = {job.pipeline: set() for _, job in with_entries(jobs, "signs")}
     for _, job in with_entries(jobs, "builds") if signed else ():
         if job.pipeline in signed:
@@ -24,7 +25,7 @@ def list_job_items(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str,
     for identity, job in with_entries(jobs, "unread", "publishes"):
         items: list[Unaccounted] = []
         if job.basis or any(touch.verb != "observe" and on_production(touch, scope) for touch in job.touches or ()):
-            items += _list_migrations(job)
+            items += _list_migrations(job, has_migrations=has_migrations)
         if job.pipeline in signed:  # without a signature, no digest has to be kept
             items += _list_image_commands(job, signed[job.pipeline])
         yield from identify_items(f"{identity}/", (replace(item, job=identity) for item in items))
@@ -39,11 +40,12 @@ def _describe_unknown(rule: ItemRule, job: Job, unknown: UnknownCommand) -> Unac
     return replace(item, known=unknown.hash or item.known)
 
 
-def _list_migrations(job: Job) -> Iterator[Unaccounted]:
-    """Yield the unknown commands that mention migrations, and have no evaluated migration."""
+def _list_migrations(job: Job, *, has_migrations: bool) -> Iterator[Unaccounted]:
+    """Yield the unknown commands that name the schema or get its credential, and have no evaluated migration."""
     evaluated = {touch.at for touch in job.touches or () if touch.verb == "migrate"}
     for unknown in job.unread:
-        if unknown.at not in evaluated and any(list_migrating(unknown.command)):
+        has_access = has_migrations and unknown.has_database_login and not is_harmless(unknown.command.split() or ["-"])
+        if unknown.at not in evaluated and (has_access or any(list_schema_commands(unknown.command))):
             yield _describe_unknown("migration", job, unknown)
 
 

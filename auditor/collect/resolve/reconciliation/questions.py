@@ -82,6 +82,10 @@ def _ask_about_job(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
             example=f'tools: [{{programs: ["{program}"], commands: {{"*": {{effect: copy, source: "{{1}}", images: "{{2}}"}}}}}}]',
         )
         return reason, (Answer(type="edit", text=edit), *([] if item.is_known else [describe]))
+    return f"{subject}, which may change the database, but its effect is unknown.", _answer_command(program)
+
+
+def _answer_command(program: str) -> tuple[Answer, ...]:
     describe = Answer(
         type="tool",
         text="If it only applies new migrations, describe it under `tools` in auditor.yaml. If it changes no database, "
@@ -89,10 +93,7 @@ def _ask_about_job(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
         example=f'tools: [{{programs: ["{program}"], commands: {{"SUBCOMMAND": {{effect: migrate, forward: always}}}}}}]',
     )
     edit = "If the command can revert migrations or delete data, replace it with one that only applies new migrations."
-    return f"{subject}, which mentions migrations, but its effect is unknown.", (
-        Answer(type="edit", text=edit),
-        describe,
-    )
+    return Answer(type="edit", text=edit), describe
 
 
 def _ask_about_object(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
@@ -115,11 +116,29 @@ def _ask_about_object(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
     if item.rule == "object":
         reason = f"{subject} can deploy or change workloads, but objects of this kind are not evaluated."
         return reason, (Answer(type="edit", text="If you do not need this object, remove it."), READ_CLUSTER)
-    if not item.text:
+    return _ask_about_schema(item, f"`{item.name}`" if item.kind == "file" else subject)
+
+
+def _ask_about_schema(item: Unaccounted, subject: str) -> tuple[str, tuple[Answer, ...]]:
+    program = item.command.partition(" ")[0]
+    if item.is_setting:
+        reason = f"{subject} sets `{item.text}`, which is not known to leave the schema to the migrations."
+        edit = f"Remove `{item.text}` in production, or set a value that changes nothing, such as `validate` for Hibernate."
+    elif item.kind == "file" and item.command:
+        reason = f"The entry point of {subject} runs `{item.command}`, which is not known to migrate only forward."
+        return reason, _answer_command(program)
+    elif item.kind == "file":
+        reason, edit = f"{subject} could not be read, and may change the database.", "Correct the file."
+    elif not item.text:
         reason = f"{subject} may change the schema of a database, but objects of this kind are not evaluated."
         edit = "Apply the changes as migration files, with a Job that runs a command such as `atlas migrate apply`."
     else:
-        place = "a lifecycle hook" if item.is_hook else "the command"
-        reason = f"{subject} mentions migrations in {place} of container `{item.text}`, but its effect is unknown."
-        edit = "Call the migration tool and its subcommand directly in the `command` of a Job, such as `goose up`."
+        place = f"{'a lifecycle hook of ' if item.is_hook else ''}container `{item.text}`"
+        command = f"`{item.command}`" if item.command else "a migration"
+        reason = f"{subject} runs {command} in {place}, and its effect on the database was not evaluated."
+        edit = "Call a migration tool and its subcommand directly in the `command` of a Job, such as `goose up`."
+        if item.command:
+            text = "If the command changes no schema and deletes no data, describe it under `tools` in auditor.yaml."
+            example = f'tools: [{{programs: ["{program}"], commands: {{"SUBCOMMAND": {{effect: none}}}}}}]'
+            return reason, (Answer(type="edit", text=edit), Answer(type="tool", text=text, example=example))
     return reason, (Answer(type="edit", text=edit),)

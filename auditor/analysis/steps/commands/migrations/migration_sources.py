@@ -18,7 +18,7 @@ from auditor.analysis.steps.commands.migrations.wipes import WipingVerbs, attach
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.scripts import tasks
 from auditor.readers.shell.state import Command, Script
-from auditor.readers.text.dockerfile import parse_dockerfile
+from auditor.readers.text.dockerfile import START, parse_dockerfile, read_start
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.word_lists import WordLists
@@ -32,7 +32,6 @@ _COMPILED = re.compile(r"(?:.*/)?(?:build|dist|out)/(.+)\.([cm]?)js")
 REVERTS = re.compile(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
 _DEFAULT = re.compile(r"""\$\{[A-Za-z_]\w*:?[-=]["']?([\w:-]+)""")
 _DOCKERFILE = re.compile(r"(?i)(?:^|/)[^/]*(?:docker|container)file(?![^/]*\.(?:dockerignore|md)$)[^/]*$")
-_START = ("ENTRYPOINT", "CMD")
 
 
 def goes_forward(subcommands: str) -> bool:
@@ -59,7 +58,7 @@ def find_image_direction(image: str, command: Command, context: JobContext) -> s
     try:
         paths = filter(_DOCKERFILE.search, context.workspace.all_files())
         stages = [(path, each) for path in paths for each in _list_starts(path, context.workspace.text(path, {}) or "")]
-        text = _read_start(stages[0][1]) if len(stages) == 1 else ""
+        text = read_start(stages[0][1]) if len(stages) == 1 else ""
     except Unreadable, ValueError, TypeError, RecursionError:
         return None
     return _Sources(command, context, posixpath.dirname(stages[0][0])).read(text) if text else None
@@ -69,7 +68,7 @@ def _list_starts(path: str, text: str) -> list[dict[str, str]]:
     """Return `ENTRYPOINT` and `CMD` of each stage for migrations, including those that it inherits."""
     stages, starts, last = parse_dockerfile(text).stages, dict[str, dict[str, str]](), list[dict[str, str]]()
     for stage in stages:
-        own = {each.name: each.arguments for each in stage.instructions if each.name in _START}
+        own = {each.name: each.arguments for each in stage.instructions if each.name in START}
         last = [starts.get(stage.base.lower(), {}) | own]
         starts[stage.name] = last[0]
     folder, name = posixpath.split(path)
@@ -78,14 +77,6 @@ def _list_starts(path: str, text: str) -> list[dict[str, str]]:
     copied = {source.lower() for stage in stages for each in stage.instructions for source in each.sources}
     named = {name: start for name, start in starts.items() if migration_names.mentions_migration(name)}
     return [start for name, start in named.items() if start or name not in copied]
-
-
-def _read_start(given: dict[str, str]) -> str:
-    """Return the command with which a container starts. Raises ValueError."""
-    values = [given[name] for name in _START if name in given]
-    if values and not values[0].startswith("["):
-        return values[0]
-    return shlex.join(word for each in values for word in (json.loads(each) if each[:1] == "[" else ["sh", "-c", each]))
 
 
 def _check_defaults(text: str) -> None:

@@ -3,6 +3,7 @@
 import re
 from functools import partial
 
+from auditor.analysis.reconciliation.shapes.migrations import is_harmless, is_harmless_sql, is_server
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.migrations import local_databases
 from auditor.analysis.steps.commands.migrations.timeouts import disabled_timeouts
@@ -115,6 +116,8 @@ def record_migration(command: Command, context: JobContext) -> bool:
         words = [word for word in words if word != "--dump-sql"]
     if (is_change or wipe) and REPORTS_ONLY.isdisjoint(words):
         record_change(tool, command, context, " ".join(words), attach_wipe(" ".join(executed_verbs), wipe))
+    elif tool in _FRAMEWORKS:
+        _doubt_with_login(command, context)
     return True
 
 
@@ -182,12 +185,18 @@ def _record_build_tool(tool: str, command: Command, context: JobContext) -> None
             record_change(tool, command, context, " ".join(command.words), script["verb"].lower())
 
 
+def list_statements(command: Command) -> list[str]:
+    """Return the SQL in the arguments and the input of a database client."""
+    texts = [word for word in command.words[1:] if " " in word or word.startswith("\\")]
+    return [*texts, command.stdin] if command.stdin else texts
+
+
 def _record_client(tool: str, command: Command, context: JobContext) -> None:
     """Record a database client that runs SQL files or statements that change the schema."""
     words = command.words[1:]
     record = partial(record_change, tool, command, context, " ".join(words))
     files = [re.sub(r"\A(?:-f|--file=|-i|@)", "", word) for word in words if _FILE.fullmatch(word)]
-    statements = " ".join([*[word for word in words if " " in word], command.stdin])
+    statements = " ".join(list_statements(command))
     if tool in {"dropdb", "dropuser"}:
         record("drop")
     elif tool == "pg_restore":
@@ -201,6 +210,15 @@ def _record_client(tool: str, command: Command, context: JobContext) -> None:
         record("run")
     elif _ACCOUNT.search(statements):
         record("", kind="change")
+    elif not is_harmless_sql(statements):
+        _doubt_with_login(command, context)
+
+
+def _doubt_with_login(command: Command, context: JobContext) -> None:
+    """Record a command of a framework or client as unknown, if it gets the credential of a database and is not listed."""
+    is_listed = is_harmless(command.words) or is_server(command.words)
+    if not is_listed and context.has_database_login(" ".join(command.words)):
+        context.add_unknown_call(command)
 
 
 def forget_local_database(context: JobContext) -> None:

@@ -16,18 +16,18 @@ _GENERATORS = {"configMapGenerator": "ConfigMap", "secretGenerator": "Secret"}
 
 # upstream: kubernetes-sigs/kustomize api/kv/kv.go, since 3.0
 def generated_objects(
-    contents: Iterable[Node], document: Document, path: Path, context: CollectContext
+    contents: Iterable[Node], document: Document, path: Path, context: CollectContext, *, with_changes: bool = False
 ) -> Iterator[Object]:
-    """Return the objects that the generators of a kustomization create. Objects that cannot be generated completely, or
-    that change others, are omitted."""
+    """Return the objects that the generators of a kustomization create. Objects that cannot be generated completely are
+    omitted. `with_changes`: return only the ConfigMaps, but also those that change others."""
     for content in contents:
         for key, kind in _GENERATORS.items():
-            for entry in items(content, key):
+            for entry in items(content, key) if kind == "ConfigMap" or not with_changes else ():
                 try:
                     data = dict(_values(entry, path.parent, context))
                 except files.Unreadable, TextError:
                     continue
-                if entry.text_at("behavior") in {"", "create"}:
+                if with_changes or entry.text_at("behavior") in {"", "create"}:
                     node = build_node({"data": data}, entry)
                     yield Object("", "v1", kind, "", entry.text_at("name"), node, document)
 

@@ -1,0 +1,163 @@
+"""Containers, entry points and settings need a known shape before their service gets a ✓ for migrations."""
+
+import json
+
+import pytest
+
+from auditor.analysis.reconciliation.containers import list_container_items, read_surroundings
+from auditor.analysis.reconciliation.image_sources import list_source_items
+from auditor.evidence.context import CollectContext, RepositoryRoot
+from auditor.model.configuration import Scope
+from auditor.model.place import At
+from auditor.readers.text.yaml import parse
+
+OWN = "ghcr.io/acme/shop"
+SECRET = {"envFrom": [{"secretRef": {"name": "shop"}}]}
+MOUNT = {"volumeMounts": [{"name": "files", "mountPath": "/mnt"}]}
+
+
+def workload(kind, **container):
+    pod = {
+        "containers": [{"name": "app", "image": OWN, **container}],
+        "volumes": [{"name": "files", "configMap": {"name": "shop"}}],
+    }
+    return parse(json.dumps({"kind": kind, "spec": {"template": {"spec": pod}}}))[0]
+
+
+def list_unknown(folder, kind, data=None, **container):
+    """Return the unknown commands and settings of a container."""
+    node, config_map = workload(kind, **container), parse(json.dumps({"data": data or {}}))[0]
+    objects = [("Deployment", "shop", workload("Deployment", **SECRET)), ("ConfigMap", "shop", config_map)]
+    around = read_surroundings(objects, OWN.__eq__, CollectContext(folder, "", Scope()))
+    items = list_container_items(node, "prod", lambda _: At(source=""), around)
+    return [each.text if each.is_setting else each.command for each in items if each.command or each.is_setting]
+
+
+@pytest.mark.parametrize(
+    "script",
+    [
+        "node server.js",
+        "exec java $OPTIONS -jar /app.jar",
+        "/app/shop serve --skip-migrations",
+        "dotnet Shop.dll",
+        "python -m worker reminders",
+        "python manage.py migrate && python manage.py collectstatic --noinput && gunicorn shop.wsgi -w $(nproc)",
+        "bundle exec sidekiq & bundle exec rails server",
+        "if [ $ROLE = worker ]; then exec shop work; else exec shop serve; fi",
+        "./wait-for-it.sh db:5432 -- gosu app shop",
+    ],
+)
+def test_an_ordinary_server_raises_no_question(tmp_path, script):
+    assert list_unknown(tmp_path, "Deployment", command=["sh", "-c", script]) == []
+
+
+@pytest.mark.parametrize(
+    ("kind", "script", "unknown"),
+    [
+        ("Job", "until pg_isready; do sleep 1; done; goose status && goose up", []),
+        ("Job", "psql -c 'SELECT 1' && curl -f http://shop/healthz", []),
+        ("Job", "shop rebuild", ["shop rebuild"]),
+        ("Job", "goose up && shop rebuild", ["shop rebuild"]),
+        ("Job", 'goose "${VERB:-up}"', ["goose ${VERB}"]),
+        ("Job", "python manage.py tidy", ["manage.py tidy"]),
+        ("Job", "psql -c 'DELETE FROM carts'", ["psql -c …"]),
+        ("Job", "shop 'unclosed", ["sh -c …"]),
+        ("Deployment", "shop rebuild && shop serve", ["shop rebuild"]),
+        ("Deployment", "/app/start.sh", ["/app/start.sh"]),
+        ("Deployment", "exec $COMMAND", ["${COMMAND}"]),
+        ("CronJob", "shop settle", []),
+        ("CronJob", "shop db tidy", ["shop db …"]),
+    ],
+)
+def test_each_command_before_the_application_must_be_recognized(tmp_path, kind, script, unknown):
+    assert list_unknown(tmp_path, kind, command=["sh", "-c", script]) == unknown
+
+
+@pytest.mark.parametrize(
+    ("command", "text", "count"),
+    [
+        (["sh", "/mnt/run"], "echo ready", 0),
+        (["sh", "/mnt/run"], "goose reset", 1),
+        (["/mnt/run"], "#!/bin/sh\nshop rebuild\nshop serve", 1),
+        (["/mnt/run"], "#!/usr/bin/python\nprint(1)", 1),
+        (["python", "/mnt/other.py"], "", 1),
+        (["psql", "-f", "/mnt/run"], "INSERT INTO plans VALUES ('a;b');", 0),
+        (["psql", "-f", "/mnt/run"], "INSERT INTO plans VALUES (1); TRUNCATE carts;", 1),
+    ],
+)
+def test_a_mounted_script_is_read_and_is_never_the_application(tmp_path, command, text, count):
+    assert len(list_unknown(tmp_path, "CronJob", {"run": text}, command=command, **MOUNT)) == count
+
+
+@pytest.mark.parametrize(("access", "unknown"), [({}, []), (SECRET, ["tool"])])
+def test_third_party_software_counts_only_with_the_credential_of_a_service(tmp_path, access, unknown):
+    assert list_unknown(tmp_path, "Job", image="quay.io/other/tool:1", **access) == unknown
+
+
+DDL = "SPRING_JPA_HIBERNATE_DDL_AUTO"
+FROM_MAP = {"envFrom": [{"configMapRef": {"name": "shop"}}]}
+
+
+@pytest.mark.parametrize(
+    ("container", "data", "unknown"),
+    [
+        ({"env": [{"name": DDL, "value": "validate"}, {"name": "FLYWAY_URL", "value": "x"}]}, {}, []),
+        ({"env": [{"name": DDL, "value": "update"}]}, {}, [DDL]),
+        ({"env": [{"name": DDL, "valueFrom": {"secretKeyRef": {"name": "a", "key": "b"}}}]}, {}, [DDL]),
+        (FROM_MAP, {DDL: "create"}, [DDL]),
+        (FROM_MAP | {"env": [{"name": DDL, "value": "none"}]}, {DDL: "create"}, []),
+        ({"env": [{"name": "JAVA_OPTS", "value": "-Dhibernate.hbm2ddl.auto=drop"}]}, {}, ["hibernate.hbm2ddl.auto"]),
+        (MOUNT, {"flyway.conf": "flyway.cleanDisabled=false"}, ["flyway.cleanDisabled"]),
+    ],
+)
+def test_a_switch_of_a_container_needs_a_listed_value(tmp_path, container, data, unknown):
+    assert list_unknown(tmp_path, "Deployment", data, **container) == unknown
+
+
+def start(text, **files):
+    return {"Dockerfile": f"FROM alpine\n{text}\n", **files}
+
+
+def entry(script):
+    text = 'COPY docker/entry.sh /bin/entry\nENTRYPOINT ["entry"]\nCMD ["node", "server.js"]'
+    return start(text) | {"docker/entry.sh": f'#!/bin/sh\n{script}\nexec "$@"\n'}
+
+
+def package(script):
+    return start("CMD npm start") | {"package.json": json.dumps({"scripts": {"start": f"{script} && next start"}})}
+
+
+SPRING = "spring: {jpa: {hibernate: {ddl-auto: create}}}"
+
+
+@pytest.mark.parametrize(
+    ("files", "unknown"),
+    [
+        (start('CMD ["node", "server.js"]'), []),
+        (start("CMD goose up && exec shop"), []),
+        (start("CMD goose redo && exec shop"), ["goose redo"]),
+        (start('CMD ["shop"]\nFROM alpine AS test\nCMD goose reset'), []),
+        ({"Dockerfile.dev": "FROM alpine\nCMD goose reset"}, []),
+        (start("CMD [shop"), ["Dockerfile"]),
+        (entry("alembic upgrade head"), []),
+        (entry("shop rebuild"), ["shop rebuild"]),
+        (package("prisma migrate deploy"), []),
+        (package("prisma db push"), ["prisma db push"]),
+        (start(f"ENV A=b {DDL}=create"), [DDL]),
+        ({"flyway.conf": "flyway.url=jdbc:x\n# flyway.cleanDisabled=false\nflyway.cleanDisabled=true"}, []),
+        ({"flyway.conf": "flyway.cleanDisabled=false"}, ["flyway.cleanDisabled"]),
+        ({"flyway.toml": '[environments.a]\nurl = "x"\n[flyway]\ninitSql = "x"'}, ["flyway.initSql"]),
+        ({"liquibase.properties": "changeLogFile: a.xml\ndropFirst: true"}, ["dropFirst"]),
+        ({"src/main/resources/application.yml": SPRING}, ["spring.jpa.hibernate.ddl-auto"]),
+        ({"src/test/resources/application.yml": SPRING, "application-local.yml": SPRING}, []),
+        ({"application.yml": f"a: b\n---\nspring.config.activate.on-profile: dev\n{SPRING}"}, []),
+        ({"application.properties": "%dev.quarkus.flyway.clean-at-start=true"}, []),
+    ],
+)
+def test_entry_points_and_settings_files_need_a_known_shape(tmp_path, files, unknown):
+    for name, text in files.items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_text(text, "utf-8")
+    place = RepositoryRoot(name="acme/shop", root=tmp_path, codeowners_root=tmp_path)
+    items = list_source_items(place, list(files), ["acme/shop/migrations"], CollectContext(tmp_path, "", Scope()))
+    assert [item.command or item.text for _, item in items] == unknown
