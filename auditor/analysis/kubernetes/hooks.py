@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from auditor.model.facts.migrations import MigrationOrder, SyncTool
+from auditor.model.facts.migrations import MigrationOrder, MigrationTiming, SyncTool
 from auditor.readers.text.yaml import Node
 
 ARGO_HOOK, WAVE = "argocd.argoproj.io/hook", "argocd.argoproj.io/sync-wave"
@@ -95,6 +95,12 @@ def is_recreated(job: Node, tool: SyncTool, *, is_replacing: bool) -> bool:
     policies = _list_hooks(job, _HELM_DELETION) | (_list_hooks(job, _ARGO_DELETION) if tool == "Argo CD" else set())
     is_deleted = not policies or not policies <= {"HookFailed", "hook-failed"}
     return is_deleted or not job.text_at("metadata", "name")  # `generateName` gives each hook a new name
+
+
+def only_installs(timing: MigrationTiming) -> bool:
+    """Return whether Helm runs a Job only when it installs the chart for the first time."""
+    names = {hook.strip() for hook in timing.value.split(",")}
+    return timing.tool == "Helm" and timing.annotation == HELM_HOOK and names <= {"pre-install", "post-install"}
 
 
 def compare_positions(job: Position, workload: Position) -> MigrationOrder:

@@ -77,16 +77,24 @@ def migration_facts(workloads: Sequence[AppliedWorkload], chart: str = "") -> It
                 timings=_list_timings(item, users, commands, is_certain=is_certain) if is_own else [],
             )
     timely = {
-        tuple(fact.workloads)
-        for fact in facts.values()
+        tuple(fact.workloads if fact.kind in _JOBS else [identity])
+        for identity, fact in facts.items()
         if {each.order for each in fact.timings} - {"unknown"} == {"before"}
     }
-    for identity, fact in facts.items():  # a Job for the first installation can have another one for updates
-        is_covered = tuple(fact.workloads) in timely
-        yield (
-            identity,
-            replace(fact, timings=[each for each in fact.timings if each.order != "never" or not is_covered]),
-        )
+    for identity, fact in facts.items():
+        yield identity, _excuse_installation(fact, is_covered=tuple(fact.workloads) in timely)
+
+
+def _excuse_installation(fact: WorkloadMigration, *, is_covered: bool) -> WorkloadMigration:
+    """Return a migration without the timings that need not run for each update. `is_covered`: another migration does.
+    A database client keeps no history, so it would repeat all its SQL, such as that of a seed."""
+    from auditor.analysis.steps.commands.migrations.migrations import CLIENTS
+
+    may_run_once = is_covered or all(each.tool in CLIENTS for each in fact.commands)
+    timings = (
+        replace(each, order="once") if may_run_once and hooks.only_installs(each) else each for each in fact.timings
+    )
+    return replace(fact, timings=[each for each in timings if each.order != "never" or not is_covered])
 
 
 def _list_tools(item: AppliedWorkload) -> list[SyncTool]:

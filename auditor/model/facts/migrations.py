@@ -102,7 +102,7 @@ class MigrationContract(Fact, frozen=True, kw_only=True):
 
 SyncTool = Literal["Argo CD", "Flux", "Helm"]
 """What applies an object. `Flux` is a Kustomization of Flux; `Helm` includes a HelmRelease."""
-MigrationOrder = Literal["before", "together", "after", "never", "skipped", "unknown"]
+MigrationOrder = Literal["before", "together", "after", "never", "once", "skipped", "unknown"]
 
 
 class MigrationCommand(Record, frozen=True, kw_only=True):
@@ -133,6 +133,7 @@ class MigrationTiming(Record, frozen=True, kw_only=True):
     """Tool that applies the Job. `Flux` is a Kustomization; `Helm` includes a HelmRelease. Empty for other workloads."""
     order: MigrationOrder
     """When it runs, compared with the start of the new Pods. `never`: an update does not start it;
+    `once`: it runs only at the installation, and updates do not need it;
     `skipped`: the tool does not apply it at all."""
     workload: str = ""
     """`KIND/NAME` of the workload that it is compared with. Empty if there is none."""

@@ -250,8 +250,8 @@ failures contains {
 } if {
 	some id, migration in data.lib.workload_migrations.advancing
 	timings := data.lib.workload_migrations.timings(migration)
-	count([each | some each in timings; each.order in {"before", "skipped", "unknown"}]) > 0
-	late := [each | some each in timings; not each.order in {"before", "skipped"}]
+	count([each | some each in timings; each.order in {"before", "once", "skipped", "unknown"}]) > 0
+	late := [each | some each in timings; not each.order in {"before", "once", "skipped"}]
 	timing := late[count(late) - 1]
 	message := sprintf("%v%v.", [
 		_possibly_late(data.lib.workload_migrations.name(migration), timing),
@@ -283,7 +283,7 @@ failures contains {"subject": id, "message": message, "at": switch.at, "fix": fi
 	some id, migration in data.lib.workload_migrations.advancing
 	some timing in migration.timings
 	[timing.tool, timing.annotation] == ["Helm", "helm.sh/hook"]
-	timing.order != "never"
+	not timing.order in {"never", "once"}
 	some switch in data.lib.workload_migrations.hook_switches(migration.chart)
 	message := sprintf(
 		"%v does not run when a new version is deployed, because `%v` turns off the hooks of the chart.",

@@ -240,6 +240,16 @@ def test_job_for_the_first_installation_can_have_one_for_upgrades(tmp_path):
 
 
 @pytest.mark.helm
+@pytest.mark.parametrize(
+    ("shop", "script"),
+    [(SHOP, "psql -f seed.sql"), (workload("Deployment", "shop", initContainers=[shell("goose up")]), "goose up")],
+)
+def test_a_seed_need_not_run_for_upgrades(tmp_path, shop, script):
+    seed = workload("Job", "seed", {HELM: "post-install"}, containers=[shell(script)])
+    assert status(lay(tmp_path, "flux chart", shop, seed), ORDER) == "pass"
+
+
+@pytest.mark.helm
 @pytest.mark.parametrize(("hooks", "expected"), [([job({HELM: "pre-upgrade"})], "not_applicable"), ([], "unknown")])
 def test_hook_of_an_installed_chart_needs_no_gate_of_its_own(tmp_path, hooks, expected):
     write(lay(tmp_path, "job chart", SHOP, *hooks), "migrations/001.sql", "-- +goose Up\nCREATE TABLE a (id int);\n")

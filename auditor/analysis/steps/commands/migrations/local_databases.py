@@ -1,6 +1,7 @@
 """Determine whether a migration changes a database that exists only during the job."""
 
 import re
+from contextlib import suppress
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.checks import smoke_targets
@@ -10,6 +11,7 @@ from auditor.analysis.vocabulary.purposes import stages_of_arguments
 from auditor.analysis.vocabulary.secrets import is_for_database
 from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.readers.shell.state import Command
+from auditor.readers.text.files import Unreadable
 
 _STARTS = re.compile(
     r"(?:docker|podman)(?:[ -]compose .*\bup| run) .*(?:\bdb\b|database|mariadb|mssql|mysql|postg)"
@@ -22,6 +24,9 @@ _SETTING = re.compile(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGR
 _ADDRESS = re.compile(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
 _LOCAL_HOST = re.compile(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
 _MAY_SELECT_HOST = re.compile(r"(?i)[$@]|://|conf|host|server|(?:^| )-[hS]")
+_URL = re.compile(r"[\w+]{1,40}://")
+_ALEMBIC_URL = re.compile(r"(?m)^sqlalchemy\.url *= *(.*)")
+_FILE = re.compile(r"(?:file|sqlite3?(?:\+\w+)?):")
 _MODES = ("APP_ENV", "MIX_ENV", "NODE_ENV", "RACK_ENV", "RAILS_ENV")
 _LOCAL_PORTS = "local ports"
 """Key in `Actions.current`: `database` after the job has started one, `elsewhere` behind a tunnel or on a server."""
@@ -69,17 +74,34 @@ def is_for_tests(command: Command, context: JobContext) -> bool:
     """Return whether a command selects the test settings of its framework, or a database file on a temporary runner."""
     if address := command.variable("DATABASE_URL"):
         is_local = context.actions.has_temporary_machine and context.actions.current.get(_LOCAL_PORTS) != "elsewhere"
-        return is_local and address.startswith(("file:", "sqlite:", "sqlite3:"))
+        return is_local and _FILE.match(address) is not None
     selected = options.parse(command.words[1:], frozenset({"--env"})).all("--env")
     return set(selected or filter(None, map(command.variable, _MODES))) == {"test"} and not context.secrets_like(
         is_for_database
     )
 
 
+def _is_file(command: Command, text: str, context: JobContext) -> bool:
+    """Return whether each address of a migration is a file of SQLite on a temporary runner, and it gets no other
+    database's secret. Without an address or any access, the file for Alembic counts."""
+    actions = context.actions
+    if not actions.has_temporary_machine or actions.current.get(_LOCAL_PORTS) == "elsewhere":
+        return False
+    names = (name for name in (*command.variables, *command.prefix) if _SETTING.search(name) and _ADDRESS.search(name))
+    addresses = [*map(command.variable, names), *_URL.findall(text)]
+    if not addresses and command.name == "alembic" and not _may_have_access(context):
+        with suppress(Unreadable):
+            addresses = _ALEMBIC_URL.findall(context.read_text("alembic.ini", command.files) or "")
+    has_login = context.has_database_login(text)
+    return bool(addresses) and all(map(_FILE.match, addresses)) and not (has_login or context.environment)
+
+
 def is_temporary(command: Command, text: str, context: JobContext) -> bool:
     """Return whether a migration connects to a service of the job, or to a local database whose settings contain no
     secret, if the job has started it or runs in test mode. Without any address or credential, the database is local."""
     actions = context.actions
+    if _is_file(command, text, context):
+        return True
     if command.name == "sqlite3" and _SQLITE in actions.current and actions.has_temporary_machine:
         is_in_workspace = not any(word.startswith(("/", "~", "$")) for word in command.words[1:])
         if is_in_workspace and actions.current.get(_LOCAL_PORTS) != "elsewhere":

@@ -60,3 +60,19 @@ def test_a_separate_job_with_the_secret_of_the_database_fails(tmp_path):
 def test_a_wipe_of_a_test_database_is_harmless(tmp_path, other):
     write(tmp_path, {"other": other, "deploy": job(DEPLOY, environment="production")})
     assert set(results(tmp_path, FORWARD).values()) <= {"pass"}
+
+
+@pytest.mark.parametrize(
+    ("variables", "secret", "url", "expected"),
+    [
+        ("SQLALCHEMY_DATABASE_URI=sqlite+aiosqlite:///test.db", "", "postgresql://db/shop", None),
+        ("", "", "sqlite:///test.db", None),
+        ("", "DATABASE_URL", "sqlite:///test.db", "fail"),
+        ("TEST_DATABASE_URL=sqlite:///test.db", "DB_PASSWORD", "postgresql://db/shop", "fail"),
+    ],
+)
+def test_a_downgrade_of_sqlite_on_the_runner_is_no_migration(tmp_path, variables, secret, url, expected):
+    write_file(tmp_path, "alembic.ini", f"[alembic]\nsqlalchemy.url = {url}\n")
+    test = job(step(f"{variables} alembic downgrade -1".strip(), secret))
+    write(tmp_path, {"test": test, "deploy": job(DEPLOY, environment="production")})
+    assert results(tmp_path, FORWARD).get("test") == expected
