@@ -26,7 +26,7 @@ def describe_proof(name: str, control: AskedControl) -> str:
     """Return what a passed result of a control states. Empty unless it replaces a control or proves an essential part."""
     if is_built_in(name) or not (control.replaces or control.essential):
         return ""
-    return f"Proven by {name_controls([name])}" + (
+    return f"Based on {name_controls([name])}" + (
         f", which replaces {_quote(control.replaces)}." if control.replaces else "."
     )
 

@@ -45,10 +45,13 @@ class ReadinessCell(Record, frozen=True, kw_only=True):
     """Essential part -> its state. `unread`: it needs another source or a declaration; `excluded`: one of its controls
     is ignored, relaxed or not selected; `unavailable`: the platform or workload has nothing that shows it; `accepted`:
     it rests on a waiver, the baseline or a confirmation."""
+    basis: Literal["files", "cluster"] | UnsetType = UNSET
+    """For `pass`. `cluster`: a running cluster proves it; `files`: it rests on files with known shapes, which do not show
+    what really runs. Missing for other marks, and in reports of format 1."""
     proven_by: list[Proof] = []
-    """For `pass`, the types of evidence."""
+    """For `pass`, all types of evidence. It is proven only if they include `cluster`."""
     custom_controls: list[str] | UnsetType = UNSET
-    """For `pass`, the IDs of your own controls whose results prove it. Missing if only built-in controls do."""
+    """For `pass`, the IDs of your own controls on whose results it rests. Missing if it rests only on built-in controls."""
     assumed: bool = False
     """Whether a `pass` depends on a job that is assumed to deploy production."""
     results: list[int] = []

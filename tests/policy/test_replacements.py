@@ -17,7 +17,7 @@ from tests.policy.guide_policies import CLUSTER, GUIDE, ReadyTeam, command, read
 
 SHOP, OWN, BUILT_IN = "my-org/shop", "team.verifier", "signatures.admission_policy"
 POLICY, NAMESPACES = "policies/team/verifier.rego", f"{CLUSTER}/namespaces.yaml"
-PROVEN = "Proven by your control team.verifier"
+BASIS = "Based on your control team.verifier"
 
 
 @pytest.fixture
@@ -182,9 +182,9 @@ def test_each_output_names_the_control(team, services, capfd):
     for name in services[1:]:
         team.add_service(name)
     assert command("audit", *(f"--format={name}=out.{name}" for name in formats())) == 0
-    assert [name for name in formats() if PROVEN not in plain((team.folder / f"out.{name}").read_bytes())] == []
-    [example] = re.findall(r"(?m)^Proven by your control .*", GUIDE)
-    for arguments, expected in (("audit",), example), (("audit", "-v"), example), (("explain", "shop"), PROVEN):
+    assert [name for name in formats() if BASIS not in plain((team.folder / f"out.{name}").read_bytes())] == []
+    [example] = re.findall(r"(?m)^Based on your control .*", GUIDE)
+    for arguments, expected in (("audit",), example), (("audit", "-v"), example), (("explain", "shop"), BASIS):
         capfd.readouterr()
         command(*arguments)
         assert plain(expected.encode()) in plain(capfd.readouterr().out.encode())
@@ -197,9 +197,9 @@ def test_the_bundle_names_the_control_and_can_be_verified(team):
     assert run(["export", "--store", "runs", "--output", "evidence.zip"]) == 0
     with zipfile.ZipFile("evidence.zip") as archive:
         files = {name.rpartition("/")[2]: archive.read(name) for name in archive.namelist()}
-    assert f"{PROVEN}: signatures." in plain(files["index.html"])
+    assert f"{BASIS}: signatures." in plain(files["index.html"])
     assert f"Your control {OWN} replaces it" in plain(files["index.html"])
-    assert PROVEN in plain(files["readiness.csv"])
+    assert BASIS in plain(files["readiness.csv"])
     assert run(["verify", "evidence.zip"]) == 3  # unsigned
 
 

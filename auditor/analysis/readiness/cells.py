@@ -3,9 +3,9 @@
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable, Iterator
 from sys import intern
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
-from msgspec import UNSET
+from msgspec import UNSET, UnsetType
 
 from auditor.analysis.custom_proofs import list_covering
 from auditor.analysis.postponed import list_postponed_prerequisites
@@ -133,13 +133,15 @@ class Cells:
         worst = min(causes, key=lambda cause: MARKS.index(cause.mark))
         mark, reason, next_step = self._decide(worst, others[0] if others else None, holds)
         proofs = [results[index] for index in passed] if mark == "pass" else []
+        evidence = sorted(set(map(_find_proof, proofs)) or {"files"}) if mark == "pass" else []
         return ReadinessCell(
             mark=mark,
             reason=intern(reason),
             next_step=intern(next_step),
             note=describe_minor([results[index] for index in others if self.not_passed[index] == "pass"]),
             parts=dict(sorted(parts.items())),
-            proven_by=sorted(set(map(_find_proof, proofs)) or {"files"}) if mark == "pass" else [],
+            basis=_find_basis(evidence),
+            proven_by=evidence,
             custom_controls=sorted({each.control for each in proofs if not is_built_in(each.control)}) or UNSET,
             assumed=any(result.assumed_jobs for result in proofs),
             results=[*others, *passed],
@@ -229,3 +231,9 @@ class Cells:
 
 def _find_proof(result: Result) -> Proof:
     return "files" if result.aspect == "design" else "registry" if result.container == ORGANIZATION else "cluster"
+
+
+def _find_basis(evidence: list[Proof]) -> Literal["files", "cluster"] | UnsetType:
+    if not evidence:
+        return UNSET
+    return "cluster" if "cluster" in evidence else "files"

@@ -13,7 +13,7 @@ from auditor.model.facts.containers import ACCOUNTED, CONTAINER_STATES, RUNNING_
 from auditor.model.facts.hosting import Change
 from auditor.model.facts.images import RUNNING_COMMIT, RunningCommit
 from auditor.model.ids import branch_id, container_of
-from auditor.model.readiness import ContainerRow, Mark, ReadinessRow, RunningFinding
+from auditor.model.readiness import ContainerRow, Mark, ReadinessCell, ReadinessRow, RunningFinding
 from auditor.model.record import group_by
 from auditor.model.report import Report
 
@@ -109,8 +109,8 @@ class Containers:
         mark: Mark = "partial" if cells.is_accepted(result) else "unknown"
         reason = result.findings[0].message if result.findings else "It is unknown which containers its Pods run."
         doubted = {
-            name: replace(
-                cell, mark=mark, reason=reason, proven_by=[], custom_controls=UNSET, assumed=False, results=[index]
+            name: ReadinessCell(
+                mark=mark, reason=reason, next_step=cell.next_step, note=cell.note, parts=cell.parts, results=[index]
             )
             for name, cell in row.prerequisites.items()
             if name in _ABOUT_IMAGES and cell.mark == "pass"

@@ -69,7 +69,7 @@ def test_an_application_is_joined_with_its_manifests_and_policies_in_another_rep
     report = audit(team.folder)
     assert signs(report) == {SHOP: "✓✓✓✓✓"}
     row = find_row(report)
-    assert {tuple(cell.proven_by) for cell in row.prerequisites.values()} == {("files",)}
+    assert {(cell.basis, *cell.proven_by) for cell in row.prerequisites.values()} == {("files", "files")}
     assert "`migrations.contract_documented`" in row.prerequisites["migrations"].note
     assert row.meets_prerequisites
     assert not row.ready  # GitHub was not read

@@ -12,7 +12,7 @@ from auditor.cli.explain.release_guide import read_guide
 from auditor.model.readiness import Readiness, ReadinessCell, ReadinessRow, worst_mark
 from auditor.reports import json, text
 from auditor.reports.common.problems import list_problems
-from auditor.reports.common.readiness import COLUMNS
+from auditor.reports.common.readiness import COLUMNS, describe_cell
 from auditor.reports.text.prerequisite_guides import GUIDES
 from tests.reports import people, sample
 from tests.reports.minimal import changed
@@ -103,7 +103,7 @@ def test_a_service_begins_with_its_six_rows(explain):
     assert explain(two(), "pay").startswith(
         "my-org/pay is not ready for production. ✓ 2 people A change needs 2 people, if 1 assumption holds. "
         "? signatures No policy was read. Next: Add the cluster. ✕ digests A tag can move. "
-        + " ".join(f"✓ {title} It passed. Proven by files." for title in ("migrations", "rollouts", "SBOM"))
+        + " ".join(f"✓ {title} It passed. Based on files." for title in ("migrations", "rollouts", "SBOM"))
     )
 
 
@@ -148,3 +148,14 @@ def test_a_passed_result_is_not_titled_with_its_risk(explain):
     report = changed(report, controls=report.controls | {passed.control: control})
     pages = text.render(report) + explain(report, passed.control, passed.subject) + explain(report, "migrations")
     assert (control.title in pages, control.risk in pages) == (True, False)
+
+
+@pytest.mark.parametrize(
+    ("evidence", "basis"),
+    [
+        (["files", "registry"], "Based on files and the registry."),
+        (["cluster", "files"], "Proven by files and the running cluster."),
+    ],
+)
+def test_only_a_running_cluster_proves_a_mark(evidence, basis):
+    assert describe_cell(ReadinessCell(mark="pass", reason="It passed.", proven_by=evidence)) == f"It passed. {basis}"

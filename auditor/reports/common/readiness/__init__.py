@@ -115,21 +115,22 @@ def summarize(table: Readiness) -> str:
 
 
 def describe_cell(cell: ReadinessCell) -> str:
-    """Return the reason for a mark, with the evidence of a ✓ and its notes."""
+    """Return the reason for a mark, with the basis of a ✓ and its notes."""
     proofs = [text for proof, text in _PROOFS.items() if proof in cell.proven_by]
     own = f"{name_controls(cell.custom_controls)}, with evidence from " if cell.custom_controls else ""
-    texts = [cell.reason, f"Proven by {own}{join_words(proofs)}." if proofs else ""]
+    start = "Proven by" if "cluster" in cell.proven_by else "Based on"  # files do not show what really runs
+    texts = [cell.reason, f"{start} {own}{join_words(proofs)}." if proofs else ""]
     texts += ["This depends on a job that is assumed to deploy production." * cell.assumed]
     return one_line(" ".join(filter(None, [*texts, cell.note * (cell.mark in ("pass", "not_applicable"))])))
 
 
 def describe_custom_proofs(table: Readiness) -> str:
-    """Return "Proven by your control `team.verifier`: signatures." for each ✓ that rests on custom controls."""
+    """Return "Based on your control `team.verifier`: signatures." for each ✓ that rests on custom controls."""
     titles: dict[str, dict[str, None]] = {}
     for family, title in list_columns(table).items():
         for name in (name for row in table.shown for name in row.prerequisites[family].custom_controls or ()):
             titles.setdefault(name, {})[title] = None
-    return " ".join(f"Proven by {name_controls([name])}: {join_words(list(own))}." for name, own in titles.items())
+    return " ".join(f"Based on {name_controls([name])}: {join_words(list(own))}." for name, own in titles.items())
 
 
 def describe_custom_controls(report: Report) -> str:
