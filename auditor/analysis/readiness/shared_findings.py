@@ -45,7 +45,9 @@ class SharedFindings:
             return
         findings: dict[str, list[Finding]] = {name: [] for name in sorted(owners)}
         for finding in result.findings:
-            for name in self._services_at.get(finding.at, set()) & owners or owners:
+            keys = (item.split()[1] for item in finding.items or () if item.startswith(("digest: ", "tag: ")))
+            names = self._of_setting.get((finding.at, next(keys, ""))) or self._services_at.get(finding.at, set())
+            for name in names & owners or owners:
                 findings[name].append(finding)
         if all(own == result.findings for own in findings.values()):
             return
@@ -82,6 +84,19 @@ class SharedFindings:
             if not names:
                 unknown.add(at)
         return {at: names for at, names in found.items() if at not in unknown}
+
+    @cached_property
+    def _of_setting(self) -> dict[tuple[At, str], Names]:
+        """Return the services of each key in a command that names a separate image for each service that it deploys."""
+        found: dict[tuple[At, str], Names] = defaultdict(set)
+        of_image = self._services.attribution.of_image
+        for _, job in with_entries(self._evidence.job, "touches"):
+            for touch in (each for each in job.touches or () if len(each.images or ()) > 1):
+                named = [of_image.get(name_image(each.trace.text), set()) for each in touch.images]
+                if all(named) and set[str]().union(*named) == self._services_at.get(touch.at):
+                    for setting, names in zip(touch.images, named, strict=True):
+                        found[setting.at, setting.key] |= names
+        return found
 
     def _list_images(self) -> Iterator[tuple[At, Names]]:
         of_image = self._services.attribution.of_image

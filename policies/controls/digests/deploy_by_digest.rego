@@ -1,8 +1,8 @@
 # METADATA
 # title: Deployments use the digest of the image that was built
 # description: |
-#   - The control fails if a job sets a tag, even together with a digest. It also fails if a job does not set
-#     the image at all.
+#   - The control fails if a job sets a tag, or does not set the image at all. A tag beside a digest passes
+#     only if the chart, rendered with both, uses the digest in each container of this image.
 #   - The control fails if the digest is empty or hard-coded in the pipeline, or comes from a variable or a
 #     tag. It also fails if the tag was pushed again after its digest was read.
 #   - If a job looks up the digest of a tag and commits it, production still runs a digest. This finding is a
@@ -63,6 +63,7 @@
 #     - absent job.publishes
 #     - absent job.digest_checks
 #     - absent job.after
+#     - absent job.releases
 #     - absent chart
 #     - absent pipeline.starts
 #   production_jobs: true
@@ -116,6 +117,7 @@ failures contains {
 
 failures contains {
 	"subject": deployment.job, "message": message, "at": setting.at,
+	"absent": _unread_chart(deployment, setting),
 	"fix": advice.fix, "example": advice.example, "items": items,
 } if {
 	some deployment in _deployments
@@ -123,6 +125,7 @@ failures contains {
 	is_array(touch.images)
 	some setting in touch.images
 	setting.form == "tag"
+	not _is_outranked(deployment, setting)
 	advice := data.lib.digest_fixes.deploy(deployment.job, touch, setting)
 	message := _by_tag(deployment, setting)
 	items := data.lib.items.named("tag", [setting.key])
@@ -144,6 +147,45 @@ failures contains object.union(_safeguard(deployment.touch, setting), {
 	message := sprintf("%v sets %v to %v%v.", [_actor(deployment), _key(setting), why, _malformed(setting)])
 	items := data.lib.items.named("digest", [setting.key, "from", setting.trace.kind])
 }
+
+# The chart gets a digest beside this tag, and uses it.
+_is_outranked(deployment, setting) if {
+	some key in _digests_beside(deployment.touch, setting)
+	charts := [id | some release in _releases(deployment); some id in object.get(release, "rendered_as", [""])]
+	count(charts) > 0
+	every id in charts { _uses_digest(input.chart[id], key) }
+}
+
+# The digests for the same image as a tag, such as `image.digest` for `image.tag`.
+_digests_beside(touch, setting) := {other.key |
+	touch.tool == "helm"
+	some other in touch.images
+	other.form == "digest"
+	lower(other.key) == concat("", [trim_suffix(lower(setting.key), "tag"), "digest"])
+}
+
+_releases(deployment) := [release |
+	is_array(input.job[deployment.job].releases)
+	some release in input.job[deployment.job].releases
+	release.at == deployment.touch.at
+]
+
+_uses_digest(chart, key) if {
+	chart.digest_value == key
+	is_array(chart.containers)
+	tagged := {_name(each) | some each in chart.containers; each.digest == ""}
+	pinned := {_name(each) | some each in chart.containers; each.digest == chart.given_digest}
+	count(pinned) > 0
+	count(pinned & tagged) == 0
+}
+
+_name(container) := regex.replace(container.image, `(:[^:/@]*)?(@.*)?$`, "")
+
+# An unread chart may use the digest. Without the source `helm`, the finding stays.
+_unread_chart(deployment, setting) := ["chart", "job.releases"] if {
+	count(_digests_beside(deployment.touch, setting)) > 0
+	every release in _releases(deployment) { release.chart != "" }
+} else := []
 
 # If a job commits the digest that it looked up, production runs this digest even if the tag moves later.
 _safeguard(touch, setting) := {"safeguard": true} if {

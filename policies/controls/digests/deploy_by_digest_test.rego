@@ -364,3 +364,18 @@ test_only_a_committed_digest_of_a_tag_is_a_missing_safeguard if {
 	data.controls.digests.deploy_by_digest._safeguard({"commits": [{}]}, setting) == {"safeguard": true}
 	data.controls.digests.deploy_by_digest._safeguard({"commits": []}, setting) == {}
 }
+
+test_a_tag_beside_a_digest_passes_only_if_each_container_of_the_image_gets_the_digest if {
+	digest := _setting("digest", _source("check", "o/r#prod/preflight"))
+	tag := object.union(_setting("tag", _source("input", "")), {"key": "image.tag"})
+	doc := _deploying([digest, tag])
+	id := "o/r#prod/deploy-prod"
+	releases := [{"at": each.at, "chart": "o/r/c", "rendered_as": ["o/r/c"]} | some each in doc.job[id].touches]
+	pinned := {"image": "r.io/app@sha256:a", "digest": "sha256:a"}
+	every case in [["r.io/proxy:1", 0], ["r.io/app:1", 1]] {
+		containers := [pinned, {"image": case[0], "digest": ""}]
+		chart := {"digest_value": "image.digest", "given_digest": "sha256:a", "containers": containers}
+		changed := object.union(doc, {"job": {id: {"releases": releases}}, "chart": {"o/r/c": chart}})
+		count(_said(changed)) == case[1]
+	}
+}

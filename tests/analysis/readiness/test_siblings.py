@@ -106,6 +106,18 @@ def test_a_tag_also_marks_the_services_whose_workloads_may_get_it(tmp_path, comm
     assert digests == {"my-org/shop": expected, "my-org/cart": "✕"}
 
 
+def test_one_command_with_a_digest_and_a_tag_marks_only_the_service_with_the_tag(tmp_path):
+    team = Team(tmp_path)
+    team.add_service("cart")
+    images = '"shop=$IMAGE@$DIGEST" cart=ghcr.io/my-org/cart:latest'
+    command = f"      - run: kubectl set image deployment/shop deployment/cart {images} -n prod\n"
+    team.write(RELEASE, (tmp_path / RELEASE).read_text() + command)
+
+    digests = {name: marks[1] for name, marks in service_signs(audit(tmp_path)).items()}
+
+    assert digests == {"my-org/shop": "✓", "my-org/cart": "✕"}
+
+
 def test_a_plain_deployment_by_tag_in_a_chart_marks_only_its_service(tmp_path):
     team = Team(tmp_path)
     rollout = tmp_path / "my-org/gitops/cluster/shop.yaml"
