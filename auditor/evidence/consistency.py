@@ -22,6 +22,8 @@ ASPECTS = get_args(Aspect)
 MAX_LINE = 2**31
 EMPTY_IF_UNKNOWN = frozenset(
     {
+        "admission_coverage.pattern",
+        "attestation_coverage.pattern",
         "service.assumptions",
         "job.builds.pushes",
         "job.images",

@@ -485,6 +485,23 @@ may_inherit(publication, proof) if {
 	_proves(other, id, name, proof)
 }
 
+# The same applies if another pipeline passes this name to an unread workflow, which may create the proof.
+may_inherit(publication, proof) if {
+	origin(publication) == ""
+	not publication.publish.joined
+	name := publication.publish.image
+	_copies_existing(publication, name)
+	some job in _unread_builds[name]
+	job.pipeline != publication.pipeline
+	job[object.get({"signature": "signs", "scan": "scans"}, proof, "attests")] == null
+}
+
+_unread_builds[name] contains job if {
+	some job in input.job
+	is_array(job.possible_images)
+	some name in job.possible_images
+}
+
 # The source is a digest of the image, or a tag of an image that the run has not built.
 _copies_existing(publication, name) if {
 	copied(publication) == name

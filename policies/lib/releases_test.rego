@@ -42,3 +42,12 @@ test_the_values_of_a_push_tell_a_local_image_from_a_pushed_one if {
 	data.lib.releases.push_values(image) == ["local", "web"] with input as {"job": local}
 	data.lib.releases.push_values(image) == ["pushed", "web"] with input as {"job": pushed}
 }
+
+test_a_tag_may_inherit_the_proofs_of_an_unread_workflow_that_gets_the_image if {
+	source := {"kind": "tag", "job": "", "text": "r.io/app:abc"}
+	publish := {"image": "r.io/app", "by": "promotion", "joined": false, "source": source}
+	publication := {"id": "o/r#release/tag", "pipeline": "o/r#release", "publish": publish}
+	job := {"pipeline": "o/r#build", "possible_images": ["r.io/app"], "attests": null, "signs": []}
+	data.lib.releases.may_inherit(publication, "sbom") with input as {"job": {"o/r#build/image": job}}
+	not data.lib.releases.may_inherit(publication, "signature") with input as {"job": {"o/r#build/image": job}}
+}

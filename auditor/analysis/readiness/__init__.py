@@ -104,7 +104,8 @@ class TableOfServices:
         shares += SharedFindings(services, self._evidence, otherwise_passed).divide(report, owners.find, divided)
         shared = Shares(report, shares)
         weakening = list_weakening_settings(report.controls)
-        rows = Rows(shared.report, Cells(shared.report, owners.is_beside_manifests, weakening), shared)
+        cells = Cells(shared.report, owners.is_beside_manifests, weakening, self._inventory.namespaces.attesting)
+        rows = Rows(shared.report, cells, shared)
         is_confirmed = any(each.id == UNREAD_CODE and each.state == "confirmed" for each in report.questions)
 
         def find_requirements(footprint: Footprint) -> Requirements:

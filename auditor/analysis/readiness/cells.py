@@ -19,6 +19,8 @@ from auditor.model.report import Report, Result
 
 _MARKS: dict[str, Mark] = {"unread": "unknown", "unavailable": "partial", **{mark: mark for mark in MARKS}}
 """State of a requirement without results -> mark."""
+_ADMISSION_LIMITS = frozenset({"signatures.admission_live", "signatures.fail_closed", "signatures.no_exceptions"})
+"""The controls that find Pods which bypass a policy. If this policy requires attestations, they also count for SBOM."""
 _NAMED_SETTINGS = 3
 type _Counts = Callable[[int], bool]
 
@@ -34,15 +36,17 @@ class _Cause(NamedTuple):
 
 class Cells:
     """The results of the five prerequisites in a report. `is_minor_doubt`: whether an unknown result only prevents a ✓,
-    like that of a safeguard. `weakening`: the settings that prevent a ✓."""
+    like that of a safeguard. `weakening`: the settings that prevent a ✓. `attesting`: the policies that require
+    attestations, and the exemptions from them."""
 
     def __init__(
         self,
         report: Report,
         is_minor_doubt: Callable[[Result], bool] = lambda _: False,
         weakening: Iterable[WeakeningSetting] = (),
+        attesting: Collection[str] = (),
     ) -> None:
-        self._report = report
+        self._report, self._attesting = report, attesting
         self._weakening = group_by(weakening, lambda setting: setting.prerequisite)
         self._existing = {entry.key for entry in report.known if entry.state == "known"}
         self._members = group_by(report.controls.values(), lambda control: control.prerequisite)
@@ -86,10 +90,20 @@ class Cells:
         those in `replacing`. `counts`: whether the result with an index can meet one of its requirements."""
         results, controls = self._report.results, self._report.controls
         by_number = group_by(owned, lambda index: controls[results[index].control].prerequisite)
-        return {
+        cells = {
             family: self._build_cell(name, number, set(by_number.get(number, ())), requirements, counts)
             for number, family in sorted(PREREQUISITE_FAMILIES.items(), key=lambda pair: pair[1])
         }
+        limits = [index for index in owned if index in self.not_passed and self._limits_attestations(results[index])]
+        attested = cells["attestations"]
+        if limits and attested.mark != "fail" and attested.parts["attestations_required"] == "pass":
+            number = PARTS["attestations_required"]
+            indexes = {*by_number.get(number, ()), *limits}
+            cells["attestations"] = self._build_cell(name, number, indexes, requirements, counts)
+        return cells
+
+    def _limits_attestations(self, result: Result) -> bool:
+        return result.control in _ADMISSION_LIMITS and result.subject in self._attesting
 
     def _limit(self, result: Result) -> Mark:
         control = self._report.controls[result.control]
@@ -133,7 +147,7 @@ class Cells:
         worst = min(causes, key=lambda cause: MARKS.index(cause.mark))
         mark, reason, next_step = self._decide(worst, others[0] if others else None, holds)
         proofs = [results[index] for index in passed] if mark == "pass" else []
-        evidence = sorted(set(map(_find_proof, proofs)) or {"files"}) if mark == "pass" else []
+        evidence: list[Proof] = sorted(set(map(_find_proof, proofs)) or {"files"}) if mark == "pass" else []
         return ReadinessCell(
             mark=mark,
             reason=intern(reason),

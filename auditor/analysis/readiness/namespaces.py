@@ -17,6 +17,8 @@ class Namespaces:
         self.rules: dict[str, set[str]] = defaultdict(set)
         """ID of a coverage -> the rules that are part of it."""
         self.has_policies = bool(evidence.verify_rule or evidence.live.verify_rule)
+        self.attesting: set[str] = set()
+        """IDs of the policies that require attestations, and of the exemptions from them."""
         self._clusters: dict[str, set[str]] = defaultdict(set)
         self._patterns: dict[tuple[str, str], dict[str, dict[str, str]]] = defaultdict(dict)
         """Cluster and namespace -> image, or "" for globs -> ID of a coverage -> its pattern."""
@@ -24,6 +26,8 @@ class Namespaces:
             for coverages in (facts.admission_coverage, facts.attestation_coverage):
                 for identity, coverage in coverages.items():
                     self._add(identity, coverage)
+            self.attesting.update(each.policy for each in facts.required_attestation.values())
+            self.attesting.update(name for name, each in facts.exemption.items() if each.lifts_attestations)
             for refusal in facts.workload_refusal.values():
                 self._clusters[refusal.namespace].add(refusal.cluster)
 

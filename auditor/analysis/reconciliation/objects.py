@@ -5,6 +5,7 @@ from collections.abc import Callable, Iterable, Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.reconciliation.exemptions import is_listed, list_words
+from auditor.analysis.reconciliation.shapes.signatures import list_unknown_mutations
 from auditor.analysis.reconciliation.texts import hash_node, list_images, walk
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.model.place import At
@@ -36,6 +37,8 @@ def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn)
     images = [(image, at) for part in parts for image, at in list_images(part) if is_own(image)]
     yield from (replace(describe(at), rule="image", text=image) for image, at in images)
     if is_policy:
+        for field, target, at in () if images else list_unknown_mutations(node):  # an image has a question already
+            yield replace(describe(at), rule="mutation", text=field, namespace=target, known=hash_node(at))
         return
     if any(word in kind.lower() for word in ("migrat", "schema")) and not is_listed("other_schemas", kind):
         yield replace(describe(node), rule="migration", known=hash_node(node))

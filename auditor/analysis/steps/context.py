@@ -37,6 +37,7 @@ from auditor.model.facts.actions import (
     Merge,
     PossibleChange,
     ProductionReason,
+    ProofRisk,
     Publish,
     Release,
     RunCheck,
@@ -309,6 +310,7 @@ class Actions(Struct):
     unread_tasks: list[str] = []
     dispatches: list[Dispatch] = []
     merges: list[Merge] = []
+    proof_risks: list[ProofRisk] = []
     inputs: list[Input] = []
 
     outputs: dict[str, Trace] = {}

@@ -15,6 +15,7 @@ _REASONS = {
     "submodules": "`git submodule update --remote` uses the newest commit of each submodule.",
     "merge-base": "It is unknown whether `git merge-base` rejects unmerged code before this code runs.",
     "commit": "The files do not show which commit is checked out.",
+    "patch": "The repository does not contain the patch that the job applies.",
     "repository": "The files do not contain the name of its repository.",
     "unread-workflow": "The called workflow was not read.",
     "unread-action": "The action `{}` was not read, and it can run its input `{}`.",

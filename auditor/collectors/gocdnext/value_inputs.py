@@ -5,6 +5,7 @@ gocdnext has no variables of a manual run or of a project: all other variables c
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
+from auditor.analysis.steps.inputs.other_commits import mark_builds
 from auditor.analysis.steps.scripts.script_inputs import ScriptInputs
 from auditor.analysis.steps.scripts.traced_values import (
     OTHER,
@@ -100,3 +101,4 @@ def record_value_inputs(job: Job, context: JobContext, pipeline_context: Pipelin
         if job.artifacts or job.outputs:
             code.note_command(None)
         context.actions.inputs += code.list_inputs()
+        mark_builds(code, 0, ["."])

@@ -267,6 +267,7 @@ class CoverageFacts:
                     or "the flags of the controller, which decide whether the exemption is active, could not be read"
                 )
                 yield doubt_gap("exemption.in_force", exemption.id, reason, source=at.source, line=at.line)
+            lifted = (self._lifts(exemption, self.coverages[name], self.views) for name in PREDICATES)
             fact = Exemption(
                 at=exemption.at,
                 what=exemption.what,
@@ -275,6 +276,7 @@ class CoverageFacts:
                 lets_past=past,
                 how=how,
                 moot=past == [] and self._has_no_effect(exemption),
+                lifts_attestations=(past != [] and any(lifted)) or UNSET,
                 selects=selects or UNSET,
             )
             yield exemption.id, fact

@@ -71,7 +71,9 @@ class ListedItems:
             ):
                 if item.rule == "migration" and self._is_never_applied(obj):
                     continue
-                if is_inside or item.rule == "object" or (item.rule == "image" and obj.kind.endswith("Policy")):
+                if item.rule == "mutation":  # it has the namespace of the Pods, and not that of the policy
+                    yield from [item] if not item.namespace or self._is_production(item.namespace) else []
+                elif is_inside or item.rule == "object" or (item.rule == "image" and obj.kind.endswith("Policy")):
                     yield replace(item, workloads=self._list_neighbors(obj) if item.rule != "image" else [])
 
     def _is_never_applied(self, obj: Object) -> bool:

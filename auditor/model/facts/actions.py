@@ -408,6 +408,16 @@ class BuildMatrix(Record, frozen=True, kw_only=True):
     """Image name that is right in each job, such as `ghcr.io/my-org/${{ matrix.service }}`. Empty if none is known."""
 
 
+class OtherCommit(Record, frozen=True, kw_only=True):
+    """Code that a job has checked out in place of the commit of its run, or has added to it."""
+
+    name: str
+    """The ref or value that selects it, such as `develop` or `inputs.ref`."""
+    certain: bool
+    """Whether it replaces the commit of the run, and is known to differ from it in some runs."""
+    at: At
+
+
 class Build(Record, frozen=True, kw_only=True):
     """An image build."""
 
@@ -433,6 +443,8 @@ class Build(Record, frozen=True, kw_only=True):
     builds."""
     matrix: BuildMatrix | UnsetType = UNSET
     """Present if the job has a matrix of GitHub Actions with several jobs, which share their outputs."""
+    other_commit: OtherCommit | UnsetType = UNSET
+    """Missing if the build gets only the commit of the run."""
     at: At
 
 
@@ -819,6 +831,16 @@ class AuditRun(AuditStep, frozen=True, kw_only=True):
     every_days: int | UnsetType = UNSET
     """For `schedule`: the largest number of days from one run to the next, at least 1. Missing if the file does not show
     it."""
+
+
+class ProofRisk(Record, frozen=True, kw_only=True):
+    """A setting or command after which an image may lack its signature or attestations."""
+
+    of: Literal["variable", "deletion"]
+    """`variable`: cosign gets a variable that is not evaluated; `deletion`: a step deletes versions of a package."""
+    name: str
+    """Name of the variable or package. Empty if the files do not show the package."""
+    at: At
 
 
 class Check(Record, frozen=True, kw_only=True):

@@ -487,6 +487,8 @@ class Exemption(Fact, frozen=True, kw_only=True):
     """How images of the first entry in `lets_past` bypass verification."""
     moot: bool = False
     """Whether the exemption has no effect only because no enforced policy verifies images in the namespace yet."""
+    lifts_attestations: bool | UnsetType = UNSET
+    """`true` if it may apply to a rule that requires an attestation in production. Missing otherwise."""
     selects: list[str] | UnsetType = UNSET
     """What the exemption is limited to within `lets_past`: each skipped image pattern that matches production images,
     or each alternative of its selectors. Missing if the ID or `lets_past` states all limits."""

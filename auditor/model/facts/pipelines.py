@@ -22,6 +22,7 @@ from auditor.model.facts.actions import (
     ProductionCredential,
     ProductionImage,
     ProductionReason,
+    ProofRisk,
     Publish,
     Release,
     RunCheck,
@@ -305,6 +306,8 @@ class Job(Fact, frozen=True, kw_only=True):
     """Image signatures that the job creates."""
     attests: list[Attest] | None
     """Attestations that the job creates."""
+    proof_risks: list[ProofRisk] | UnsetType = UNSET
+    """Unknown variables of cosign, and deletions in registries. Missing if there are none."""
     tag_creations: list[TagCreation] | None
     """Git tags and releases that the job creates."""
     run_checks: list[RunCheck] | None

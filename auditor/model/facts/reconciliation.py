@@ -4,7 +4,9 @@ from typing import Literal
 
 from auditor.model.record import Fact
 
-ItemRule = Literal["image", "digest", "field", "object", "migration", "image_command"]
+ProofRule = Literal["checkout", "variable", "deletion", "package_command", "mutation"]
+"""The rules for `shapes/signatures.yaml`."""
+ItemRule = Literal["image", "digest", "field", "object", "migration", "image_command"] | ProofRule
 QUESTION = "#unaccounted/"
 """Part of the ID of each question about an item."""
 
@@ -21,7 +23,10 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     """`image`: the name of a first-party image; `digest`: the digest of a synced chart, if only `auditor.yaml`
     sets it; `field`: a field of a delivery or kustomization; `object`: an object of
     an unknown kind that deploys or changes workloads; `migration`: a command, setting or object that may change a schema;
-    `image_command`: a command of the release that may change the digest of its image."""
+    `image_command`: a command of the release that may change the digest of its image; `checkout`: other code than the
+    commit of the run in a build; `variable`: an unknown variable of cosign; `deletion`: a step that deletes from the
+    package of a signed image; `package_command`: an unknown command that can do so; `mutation`: a field that a policy
+    sets in Pods."""
     kind: str
     """Kind of the object that contains it, or `kustomization`, `job` or `file`."""
     name: str
@@ -51,4 +56,5 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     """IDs of the first-party workloads that it can affect. Empty if these are unknown, and for charts and jobs."""
     images: list[str] = []
     """For a kustomization: the first-party images of its workloads, also of those that could not be evaluated. For a
-    container with an unknown command: its image, if the item counts only for a service with migrations."""
+    container with an unknown command: its image, if the item counts only for a service with migrations. For a
+    job that can delete from packages: their images."""

@@ -11,6 +11,8 @@
 #   - Provenance from BuildKit (`--provenance=mode=max`) is not signed.
 #   - In GitHub Actions, `actions/attest` stores attestations in the registry only with `push-to-registry:
 #     true`. Otherwise, admission policies do not find them.
+#   - `actions/attest` and the SLSA generator name the commit of the run. The control fails if the build
+#     checks out another commit, or one that a person enters.
 #   - An index that combines the images of several platforms needs an attestation of its own.
 #   - An admission policy that requires the attestation must read its format: Sigstore bundle or legacy.
 #   - If a pipeline builds an image to deploy it to production, the image counts as released. It does not need
@@ -220,6 +222,32 @@ failures contains {
 	"risk": each.risk, "absent": array.concat(_absent, each.absent), "items": each.items,
 } if {
 	some each in data.lib.proofs.unusable("provenance", data.lib.proofs.attestations("provenance"))
+}
+
+# Provenance without a predicate file names the commit of the run, whatever the build has checked out.
+failures contains {
+	"subject": resource, "message": message, "at": other.at, "fix": fix, "items": ["other-commit"],
+	"risk": "The provenance names another commit than the one that was built",
+} if {
+	some made in data.lib.releases.attestations.provenance
+	attest := made.attest
+	attest.predicate == ""
+	some other in _other_commits(attest)
+	some resource in data.lib.releases.resources(made.pipeline, attest.target, attest.image)
+	message := sprintf("Job `%v` builds `%v`, but the provenance names the commit of the run.", [
+		input.job[attest.target.job].name,
+		other.name,
+	])
+	fix := "Build the commit of the run. To release another branch or tag, start the workflow for it."
+}
+
+_other_commits(attest) := {build.other_commit |
+	builds := input.job[attest.target.job].builds
+	is_array(builds)
+	some build in builds
+	build.pushes == true
+	not data.lib.releases.other_image(build.image, attest.image)
+	build.other_commit.certain == true
 }
 
 _absent := ["job.attests", "job.pipeline"]

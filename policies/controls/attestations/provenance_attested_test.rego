@@ -159,3 +159,15 @@ test_fail_attestation_only_on_github if {
 	some failure in data.controls.attestations.provenance_attested.failures with input as doc
 	startswith(failure.message, "Job `attest-slsa` stores the attestation only at GitHub")
 }
+
+test_fail_provenance_of_the_run_for_another_commit if {
+	every case in [["", true, 1], ["", false, 0], ["provenance.json", true, 0]] {
+		doc := _attesting({"predicate": case[0]})
+		other := {"name": "develop", "certain": case[1], "at": data.lib.sample_test.at}
+		builds := [object.union(build, {"other_commit": other}) | some build in doc.job[_build].builds]
+		changed := object.union(doc, {"job": {_build: {"builds": builds}}})
+		count(data.controls.attestations.provenance_attested.failures) == case[2] with input as changed
+	}
+}
+
+_build := "o/r#release/build"

@@ -18,6 +18,7 @@
 #     not count, because they scan only uncommitted changes.
 #   - A check does not count if its failure is ignored, for example with exit code 0, `|| true` or
 #     `continue-on-error: true`. CodeQL does not count, because its alerts never fail the job.
+#   - A check does not count if its job checks out a fixed branch or commit instead of the proposed commit.
 #   - The control fails if a pipeline runs only for changes to certain paths, and no other pipeline covers the
 #     remaining paths.
 #   - A linter or test command does not count if it only prints something instead of running the checks.

@@ -20,6 +20,7 @@ from auditor.analysis.steps.effects.github_writes import is_auto_release, record
 from auditor.analysis.steps.files import file_text
 from auditor.analysis.steps.files.manifest_edits import record_image_edit, record_manifest_command
 from auditor.analysis.steps.files.workspace import Workspace
+from auditor.analysis.steps.images.deletions import record_deleting_command
 from auditor.analysis.steps.images.digest_checks import record_comparison
 from auditor.analysis.steps.images.digest_origin import note_lookup
 from auditor.analysis.steps.images.implied_images import note_script_images
@@ -98,6 +99,7 @@ def _interpret_built_in(command: Command, context: JobContext) -> None:
             return
     sboms.record_sboms(command, context)
     note_lookup(command, context)
+    record_deleting_command(command, context)
     record_github_write(command, context)
     record_image_verification(command, context)
     context.actions.has_tunnel |= smoke_targets.opens_tunnel(command.words)

@@ -115,6 +115,8 @@ def record_push(
     commit can contain the edits of the job.
     """
     edits = _edits_in(checkout, context) if has_edits else []
+    if has_edits and not is_certain and (edited := _find_edited_checkout(edits, context)):
+        checkout, edits = edited, edits or _edits_in(edited, context)
     if checkout.repository or not is_certain or any(edit.images for edit in edits):
         is_foreign = bool(checkout.repository) or not is_certain
         for branch in expand_stages(checkout.branch, context) if is_reference(checkout.branch) else [checkout.branch]:
@@ -195,6 +197,15 @@ def record_merge(context: JobContext, at: At, how: Literal["approval", "bypass"]
     merge = Merge(how=how, repository=repository, at=at)
     if merge not in context.actions.merges:
         context.actions.merges.append(merge)
+
+
+def _find_edited_checkout(own_edits: list[Edit], context: JobContext) -> Checkout | None:
+    """Return the only other repository of a job, if it has not been pushed yet and only it can contain the edits."""
+    others = [each for each in context.actions.checkouts.values() if each.repository]
+    pushed = {commit.repository for touch in context.actions.touches for commit in touch.commits}
+    if len(others) != 1 or others[0].repository in pushed or not all(each.path.startswith("$") for each in own_edits):
+        return None
+    return others[0] if own_edits or _edits_in(others[0], context) else None
 
 
 def _edits_in(checkout: Checkout, context: JobContext) -> list[Edit]:

@@ -41,6 +41,7 @@ _ANCESTOR = re.compile(r"(?:[~^]\d*|\^\{\w*\})+$")
 _FILE = re.compile(r"^(?!refs/)(?:\.|.*(?:/$|\*|\.[a-z]{2,5}$))")
 _HOST = re.compile(r"(?:[a-z+]+://(?:[^/]*@)?|[\w-]+@)([\w.-]+)[:/]")
 _MAIN_BRANCH = re.compile(r"(?:refs/remotes/)?origin/(?:HEAD|main|master)")
+_PATCH = re.compile(r"(?:\.diff|\.patch|\*)$")
 _CREATING = ("-b", "-B", "-c", "--create", "--orphan")
 _REDIRECTED = "it is unknown whether the values that the step selects for forks lead to production"
 OutsiderRuns = dict[int, str]
@@ -70,6 +71,19 @@ class _Code(Struct):
     """The `outsider_runs` in which a later command receives the files."""
 
 
+class Revision(Struct, frozen=True):
+    """A change of the commit in a folder."""
+
+    folder: str
+    inputs: list[Input]
+    """Where the code comes from. Empty for the commit of the run."""
+    at: At
+    replaces: bool = False
+    """Whether it always replaces all files."""
+    may_be_own: bool = False
+    """Whether one of the possible refs is that of the run."""
+
+
 class CheckedOutCode(Struct):
     """The checkouts of one variant of a job. Folders are relative to the workspace."""
 
@@ -93,6 +107,7 @@ class CheckedOutCode(Struct):
     _heads: dict[str, Traced] = {}
     """Folder -> its ref."""
     _committed: set[str] = set()
+    revisions: list[Revision] = []
 
     def list_inputs(self) -> Iterator[Input]:
         """Yield the inputs, except for checkouts that only receive a commit."""
@@ -176,6 +191,17 @@ class CheckedOutCode(Struct):
         is_foreign = any("pull/" in "".join(ref.texts) or not each.name.endswith(".number") for each in origins)
         inputs = list(self._describe(repository, ref, at))
         self._code.append(_Code(folder, inputs, is_merged, outsider_runs=self._list_visits() if is_foreign else {}))
+        may_be_own = any(not text or OWN in text for text in ref.texts)
+        self.revisions.append(Revision(folder, inputs, at, is_certain, may_be_own))
+
+    def apply_patch(self, files: Iterable[str], folder: str, at: At) -> None:
+        """Record `git apply`, `git am` or `patch`. Only a patch in the repository was reviewed with the commit."""
+        paths = (self.context.find_own_path(self.resolve_path(folder, name)) for name in files if _PATCH.search(name))
+        if any(self.context.workspace.path(path.partition("*")[0].rstrip("/") or ".") for path in paths if path):
+            return
+        inputs = [Input(type="file", name="patch", origin="unknown", source=explain_input("patch"), at=at)]
+        self._code.append(_Code(self.find_root(folder), inputs, is_merged=True))
+        self.revisions.append(Revision(self.find_root(folder), inputs, at))
 
     def list_stored(self, value: Traced, kind: InputType, at: At) -> Iterator[Input]:
         """Yield the secrets and the files of other refs in a value."""

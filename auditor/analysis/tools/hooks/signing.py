@@ -5,6 +5,7 @@ from typing import Literal
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.reconciliation.shapes.signatures import list_unknown_variables
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.effects import sboms
@@ -20,7 +21,7 @@ from auditor.analysis.steps.images.digest_origin import image_origin, is_withhel
 from auditor.analysis.steps.images.images import record_copy
 from auditor.analysis.tools.hooks.cosign_versions import find_obstacle, find_version, read_option
 from auditor.analysis.tools.loading import find_options, require_program
-from auditor.model.facts.actions import Obstacle, SignatureFormat, Sigstore
+from auditor.model.facts.actions import Obstacle, ProofRisk, SignatureFormat, Sigstore
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 
@@ -39,6 +40,9 @@ def cosign(command: Command, context: JobContext) -> None:
         _record_copy(command, arguments, context)
     if verb not in {"sign", "attest"} or arguments.is_off("--upload") or arguments.is_on("--no-upload"):
         return
+    for name in list_unknown_variables([*command.variables, *command.prefix]):
+        if arguments.last("--key") != f"env://{name}" and name not in context.secrets:
+            context.actions.proof_risks.append(ProofRisk(of="variable", name=name, at=command.at))
     key, secret = _signing_key(arguments.last("--key") or command.variable("COSIGN_KEY"), command, context)
     signing = SigningMethod(
         "cosign", key, secret, command.at, command.weakness, format=_find_format(arguments, context)

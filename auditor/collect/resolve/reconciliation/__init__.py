@@ -10,6 +10,7 @@ from typing import Any
 
 from auditor.collect.resolve.reconciliation.accounting import Accounts
 from auditor.collect.resolve.reconciliation.jobs import list_job_items
+from auditor.collect.resolve.reconciliation.proofs import list_proof_items
 from auditor.collect.resolve.reconciliation.questions import list_gaps
 from auditor.model.configuration import Scope
 from auditor.model.facts.reconciliation import Unaccounted
@@ -22,6 +23,9 @@ def reconcile(
     """Return the items that no control evaluates, and their gaps."""
     found = dict(list_job_items(facts["job"], scope, has_migrations=bool(facts["migration"])))
     added = [gap for name, item in found.items() for gap in list_gaps(name, item, facts)]
+    for name, item in list_proof_items(facts["job"]):
+        found[name] = item
+        added += list_gaps(name, item, facts)
     if facts["unaccounted"]:
         accounts = Accounts(facts, gaps, scope)
         for name, item in facts["unaccounted"].items():

@@ -1,12 +1,13 @@
 """Give each item that no control evaluates one question, and a gap for each prerequisite that it can affect."""
 
 from collections.abc import Iterator, Mapping
-from typing import Any
+from typing import Any, get_args
 
 from msgspec.structs import replace
 
 from auditor.collect.resolve.reconciliation.accounting import list_charts
-from auditor.model.facts.reconciliation import QUESTION, Unaccounted
+from auditor.collect.resolve.reconciliation.proofs import ask_about_proof, list_affected_proofs
+from auditor.model.facts.reconciliation import QUESTION, ProofRule, Unaccounted
 from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import join_id, resource_id
 from auditor.model.question import READ_CLUSTER, Answer, Topic
@@ -26,7 +27,8 @@ def list_gaps(
     if cause is not None:
         yield from (replace(cause, kind=kind, path=path) for kind, path in _list_affected(identity, item, facts))
         return
-    reason, answers = _ask_about_job(item) if item.job else _ask_about_object(item)
+    ask = _ask_about_job if item.job else _ask_about_object
+    reason, answers = ask_about_proof(item) if item.rule in get_args(ProofRule) else ask(item)
     topic = Topic(id=_name_question(identity, item), known=_describe(item), answers=answers)
     for kind, path in _list_affected(identity, item, facts):
         gap = gap_at(item.at, kind, path, reason, "reconciliation.unaccounted", hint=answers[0].text, topic=topic)
@@ -53,7 +55,9 @@ def _list_affected(
 ) -> Iterator[tuple[str, str]]:
     """Yield the kind and the path of each gap."""
     charts = list_charts(item, facts)
-    if item.rule == "image_command":
+    if item.rule in get_args(ProofRule):
+        yield from list_affected_proofs(identity, item, facts)
+    elif item.rule == "image_command":
         yield "job.builds.pushes", item.job
     elif item.rule == "migration":
         # A job with an evaluated migration has a result already, so its item needs another one.

@@ -76,6 +76,9 @@ _CLEANS_OUTPUTS = ("actions/", "aws-actions/", "azure/", "docker/", "google-gith
 _PARSES_ISSUE = re.compile(r"issue.*pars|pars.*issue")
 _READS_EVENT = re.compile(r"branch|changed-files|command|find-comment|request-action")
 _CHECKS_OUT_REQUEST = re.compile(r"checkout-(?:pr|pull)|(?:pr|pull-request)-checkout")
+_TARGET = re.compile(
+    r"\$\{\{ *(github\.(?:base_ref|event\.pull_request\.base\.(?:ref|sha)|event\.repository\.default_branch)) *\}\}"
+)
 _RUNS_PROGRAM = re.compile(r"\b(?:python3?|node|ruby|tsx|deno|(?:bun|go|npm|pnpm|uv|yarn) run)\s")
 _OF_ENV = re.compile(r"\$\{\{\s*env\.")
 _FIELD = re.compile(r"(?:\.\w+)+")
@@ -175,9 +178,7 @@ class ValueInputs(Struct):
             ".", values.get("path", values.get("cwd", values.get("repository", EMPTY))).text
         )
         if name == "actions/checkout":
-            folder = self.code.resolve_path(".", values.get("path", EMPTY).text)
-            repository, at = values.get("repository", EMPTY), inputs.get("ref", inputs.get("repository", uses)).at
-            self.code.check_out(folder, repository, values.get("ref", EMPTY), at, is_certain=step.condition is None)
+            self._check_out(step, uses, inputs, values)
             return
         for key in filter(_CODE_INPUT.fullmatch, inputs):
             texts = _list_expressions(step, key, inputs[key], name)
@@ -228,6 +229,15 @@ class ValueInputs(Struct):
                 doubts = doubt_output([reader.look_up("github.event", "line", uses.at)], name)
             unknown = chosen(*doubts)
             lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: own_ref() if is_release else unknown}
+
+    def _check_out(self, step: Step, uses: Text, inputs: Mapping[str, Text], values: Mapping[str, Traced]) -> None:
+        folder = self.code.resolve_path(".", values.get("path", EMPTY).text)
+        repository, at = values.get("repository", EMPTY), inputs.get("ref", inputs.get("repository", uses)).at
+        self.code.check_out(folder, repository, values.get("ref", EMPTY), at, is_certain=step.condition is None)
+        if "ref" in inputs and "repository" not in inputs and (target := _TARGET.fullmatch(inputs["ref"].text)):
+            # The count of people treats this branch like that of the run, but its commit is another one.
+            item = Input(type="code", name=target[1], origin="ref", at=at)
+            self.code.revisions[-1] = replace(self.code.revisions[-1], inputs=[item], may_be_own=False)
 
     def _run_other_language(self, step: Step, text: str, reader: ScriptInputs, lookup: Lookup) -> None:
         """Record a script that is not evaluated. Its outputs can contain each variable and field that it names."""

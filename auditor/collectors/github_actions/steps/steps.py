@@ -40,6 +40,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.commands.checks.smoke_tests import STEP_NAME, record_named_step
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.credentials import loaded_secrets
+from auditor.analysis.steps.images.deletions import record_deletion
 from auditor.analysis.steps.inputs.checked_out_code import CheckedOutCode
 from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import ACTIONS
@@ -78,6 +79,7 @@ from auditor.collectors.github_actions.steps.own_action import is_own_action, re
 from auditor.collectors.github_actions.steps.passed_tests import PassedTests, find_other_folder, may_use_folders
 from auditor.collectors.github_actions.steps.script_steps import ScriptReader, find_inline_powershell
 from auditor.collectors.github_actions.steps.skipped_releases import may_ignore_requests, remove_release, skips_release
+from auditor.collectors.github_actions.steps.step_commits import mark_other_commits
 from auditor.collectors.github_actions.steps.step_notifications import StepNotifications
 from auditor.collectors.github_actions.steps.step_outputs import set_composite_outputs, set_outputs, set_unknown_outputs
 from auditor.collectors.github_actions.steps.step_rollbacks import convert_to_rollback
@@ -318,6 +320,8 @@ class StepReader(Struct, kw_only=True):
         self._weaken_effects(step, lookup, later_steps, before, why)
         self._note_tests(step, lookup, before, later_steps, has_inner_tests=has_inner_tests)
         has_inner_steps = self._action_steps != action_steps_before
+        if not has_inner_steps:
+            mark_other_commits(step, lookup, self.value_inputs.code, before.by_kind)
         if self.inner_rollbacks and not has_inner_steps:  # a location can run several times, and the last time counts
             self.inner_rollbacks -= {touch.at for touch in actions.touches[before.touches :]}
         handles_failure = self._note_rollback(step, lookup, level, later_steps, before, needs_failure=needs_failure)
@@ -587,6 +591,8 @@ class StepReader(Struct, kw_only=True):
         """Record the files, secrets and variables that an action provides to later steps."""
         record_fetched_files(action, lookup)
         loaded_secrets.note_action(action.name, self.context)
+        if action.name == "actions/delete-package-versions" and action.value("package-type") == "container":
+            record_deletion(action.value("package-name"), action.at, self.context)
         if action.name == "actions/checkout":
             self._check_out(step, action, lookup)
         self.has_upstream_files |= downloads_into_workspace(step)
