@@ -11,6 +11,7 @@ from auditor.collect.clusters.initial import format_other_publishers, format_ser
 from auditor.collect.clusters.proposals import ClusterProposal
 from auditor.collect.discover import DiscoveryResult
 from auditor.collect.proposals import Answers, Candidate, Proposal, fits_reviewed
+from auditor.config.names import correct_names
 from auditor.model.configuration import Production, Scope, ServiceEntry, Stage
 from auditor.readers.text.flow_style import flow_style
 
@@ -197,8 +198,8 @@ def _format_images(proposal: Proposal) -> str:
 
 def _format_production(production: Production, cluster: ClusterProposal) -> Iterator[str]:
     """Yield the settings that differ from the defaults, and those that running clusters show."""
-    running, usual = cluster.running, Production()
-    names = {key: getattr(production, key) for key in ("namespaces", "environments")}
+    running, usual, images = cluster.running, Production(), correct_names(production.images, "images")
+    names = {key: correct_names(getattr(production, key), key) for key in ("namespaces", "environments")}
     names = {key: values for key, values in names.items() if values != getattr(usual, key)}
     origins = dict.fromkeys(names, "found in your files")
     if running.namespaces:
@@ -208,17 +209,19 @@ def _format_production(production: Production, cluster: ClusterProposal) -> Iter
         names["namespaces"] = sorted({*names.get("namespaces", ()), *running.namespaces})
     lines = [f"    {key}: {flow_style(names[key])}  # {origins[key]}; keep only those of production" for key in names]
     if running.images:
-        released = (image for image in production.images if not matches_images(running.images, image))
+        released = (image for image in images if not matches_images(running.images, image))
         lines.append(f"    images: {flow_style([*running.images, *released])}  # keep only those that you build")
-    elif production.images:
-        lines.append(f"    images: {flow_style(production.images)}  # your pipelines release these images")
+    elif images:
+        lines.append(f"    images: {flow_style(images)}  # your pipelines release these images")
     comments = list(format_other_publishers(cluster, has_images=bool(running.images or production.images)))
     yield from ["  production:", *lines, *comments] if lines or comments else []
 
 
 def _format_stage(stage: Stage) -> Iterator[str]:
     found = {
-        key: getattr(stage, key) for key in stage.__struct_fields__ if getattr(stage, key) != getattr(Stage(), key)
+        key: correct_names(getattr(stage, key), key)
+        for key in stage.__struct_fields__
+        if getattr(stage, key) != getattr(Stage(), key)
     }
     if found:
         yield f"  stage: {flow_style(found)}"

@@ -33,6 +33,7 @@ from auditor.config.company_controls import check_company_controls
 from auditor.config.confirmations import check_confirmations
 from auditor.config.globs import expand_globs
 from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leavers
+from auditor.config.names import check_scope_names
 from auditor.config.responses import check_responses
 from auditor.config.scope_merging import complete_scope, declares_stages, merge_production
 from auditor.config.services import check_layout, check_services, locate_services
@@ -430,6 +431,7 @@ def _decode_and_check(document: Node) -> _Root:
     root: _Root = decode_node(_Root, document, "the configuration")
     setting_checks.check_organization(root.organization, document)
     setting_checks.check_fail_on(root.fail_on, document)
+    check_scope_names(document)
     setting_checks.check_signers(root.scope, document)
     if root.store is not None:
         setting_checks.check_store(root.store, document)

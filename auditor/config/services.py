@@ -7,6 +7,7 @@ from fnmatch import fnmatchcase
 from msgspec.structs import replace
 
 from auditor.config.globs import expand_globs
+from auditor.config.names import check_name
 from auditor.model.configuration import ServiceEntry
 from auditor.model.place import At
 from auditor.readers.text.decode import Mismatch
@@ -159,6 +160,7 @@ def _check_jobs(name: str, entry: ServiceEntry, node: Node) -> None:
 def _check_links(name: str, entry: ServiceEntry, node: Node) -> None:
     """Raise Mismatch for an invalid image or namespace."""
     for number, image in enumerate(entry.images or ()):
+        check_name(image, "images", f"services.{name}.images", node.get("images", number) or node)
         try:
             parse(image)
         except NotAnImage:
@@ -166,6 +168,7 @@ def _check_links(name: str, entry: ServiceEntry, node: Node) -> None:
             message = f"services: `{image}` of `{name}` is not an image"
             raise Mismatch(message, node.get("images", number) or node, hint) from None
     for number, namespace in enumerate(entry.namespaces or ()):
+        check_name(namespace, "namespaces", f"services.{name}.namespaces", node.get("namespaces", number) or node)
         if not re.fullmatch(r"[a-z0-9-]{1,63}", namespace):
             hint = "Write the name of one namespace, without a glob, such as `prod`."
             message = f"services: `{namespace}` of `{name}` is not a namespace"

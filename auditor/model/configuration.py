@@ -20,7 +20,8 @@ FailFor = Literal["problems", "regressions"]
 
 
 class Production(Record, frozen=True, kw_only=True):
-    """What counts as production. All entries are names or globs."""
+    """What counts as production. All entries are names or globs. A name that nothing can have, such as the namespace
+    `Shop-Prod`, is an error."""
 
     namespaces: list[str] = msgspec.field(default_factory=lambda: ["prod", "production"])
     """Kubernetes namespaces."""

@@ -201,7 +201,8 @@ def _parse_attributes(line: str) -> Attributes:
 
 def _parse_image(line: str) -> str:
     attributes = _parse_attributes(line)
-    return "" if attributes.get("enable") == "false" else attributes.get("name") or attributes.get("value", "")
+    name = "" if attributes.get("enable") == "false" else attributes.get("name") or attributes.get("value", "")
+    return name.lower() if name.isascii() and "$" not in name else name  # the action lowercases it
 
 
 def _parse_rule(line: str) -> Attributes:
