@@ -483,6 +483,7 @@ def _resolve_services(
 
         gathered.replace_facts(list(mark_outside_changes(audit)))
     _move_gaps_to_services(gathered, entry_gaps)
+    _ask_about_uncounted_jobs(audit, gathered)
     if declares_other_system:
         from auditor.collect.resolve.services.other_systems import list_assumptions
 
@@ -525,6 +526,17 @@ def _move_gaps_to_services(gathered: EvidenceBuilder, entry_gaps: Sequence[Gap])
             gathered.gaps.remove(gap)
             service = replace(gathered.facts["service"][gap.path], exact=None)
             gathered.replace_facts([(gap.path, service), replace(gap, kind="service.exact")])
+
+
+def _ask_about_uncounted_jobs(audit: resolve.Audit, gathered: EvidenceBuilder) -> None:
+    """Make the number of people uncertain if a job that was not counted may change production."""
+    from auditor.collect.resolve.entries.assumptions import ask_about_unlisted_jobs
+    from auditor.collect.resolve.services.uncounted import add_question
+    from auditor.collect.resolve.services.uncounted.installed_packages import ask_about_packages
+
+    unlisted = ask_about_unlisted_jobs(gathered.facts, gathered.gaps, audit.scope) if audit.scope.services else ()
+    for repository, gap in [*unlisted, *ask_about_packages(audit)]:
+        gathered.replace_facts(add_question(audit, repository, gap))
 
 
 def _explain_entries(context: CollectContext, gathered: EvidenceBuilder) -> None:

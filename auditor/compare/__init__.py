@@ -54,7 +54,6 @@ from auditor.model.comparison import (
     Side,
 )
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Aspect, Key, worst_status
-from auditor.model.ids import repository_of
 from auditor.model.report import Report, Result
 from auditor.policy import verdict
 
@@ -94,7 +93,6 @@ def compare(sides: Sides) -> Comparison:
     services, fewer_people, causes = mark_services(services, fewer_people, causes, differences, upgrade_roles)
 
     obscured = _find_obscured(dangers, differences, causes, sides)
-    with_unlisted = {repository_of(difference.subject) for difference in sides.unlisted}
     comparison = Comparison(
         old=Side(name=sides.name, as_of=old.as_of, evidence_sha256=old.evidence_sha256),
         differences=_mark_repeated(dangers.mark_fixed(differences, obscured), before, after),
@@ -105,7 +103,7 @@ def compare(sides: Sides) -> Comparison:
         lost_evidence=lost_evidence or UNSET,
         unchanged=dict(unchanged),
         added=added,
-        assumed=find_new_assumptions(old, new, with_unlisted) or UNSET,
+        assumed=find_new_assumptions(old, new) or UNSET,
         questions=list_question_ids(questions, sides.unlisted) or UNSET,
     )
     return replace(comparison, exit_code=verdict.decide_change(new, comparison))

@@ -76,11 +76,10 @@ def find_new_errors(old: Report, new: Report) -> dict[str, Gap]:
     return {gap.path: gap for gap in reversed(errors) if (gap.path, gap.reason) not in known}
 
 
-def find_new_assumptions(old: Report, new: Report, asked: Iterable[str]) -> list[Assumed]:
-    """Return the new and changed assumptions that unlisted jobs do not change production. `asked`: the
-    repositories for which a question replaces the assumption."""
-    known, replaced = {(one.code, one.subject, one.values) for one in old.assumed}, set(asked)
-    found = (one for one in new.assumed if one.code == UNLISTED_JOBS and one.subject not in replaced)
+def find_new_assumptions(old: Report, new: Report) -> list[Assumed]:
+    """Return the new and changed assumptions that unlisted jobs do not change production."""
+    known = {(one.code, one.subject, one.values) for one in old.assumed}
+    found = (one for one in new.assumed if one.code == UNLISTED_JOBS)
     return [one for one in found if (one.code, one.subject, one.values) not in known]
 
 

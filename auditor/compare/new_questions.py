@@ -3,17 +3,20 @@
 import re
 from collections import Counter
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
+from itertools import filterfalse
 from typing import NamedTuple
 
+from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.questions import list_doubts
-from auditor.analysis.questions.identities import is_about_source, remove_variants
+from auditor.analysis.questions.identities import UNLISTED, is_about_source, remove_variants
 from auditor.analysis.questions.parts import find_joined
+from auditor.analysis.vocabulary.secrets import is_harmless
 from auditor.model.comparison import REGRESSIONS, Difference
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Key
 from auditor.model.ids import local_name, parent_of
-from auditor.model.question import Question
+from auditor.model.question import Question, Topic, append_answers
 from auditor.model.report import Report, Result, needs_unconfigured_source
 from auditor.policy.selection import matches_any
 from auditor.words import plural
@@ -92,7 +95,21 @@ def _list_subjects(report: Report) -> set[_Subject]:
     every = list_doubts(report)
     opened -= {doubt.topic.id for doubt in every if doubt.is_unsupported}
     doubts = (doubt for doubt in every if doubt.topic.id in opened)
-    return {(doubt.topic.id, doubt.topic.known, name) for doubt in doubts for name in ("", *doubt.services)}
+    return {
+        (doubt.topic.id, known, name)
+        for doubt in doubts
+        for known in _divide(doubt.topic)
+        for name in ("", *doubt.services)
+    }
+
+
+def _divide(topic: Topic) -> list[str]:
+    """Return what is known about each subject of a topic. An unlisted job is known by its keys, so a change can rename
+    it, remove it, or let it send a message."""
+    if local_name(topic.id) != UNLISTED:
+        return [topic.known]
+    jobs = Counter(" ".join(filterfalse(is_harmless, line.split()[1:])) for line in topic.known.splitlines())
+    return [f"{keys} {number}" for keys, count in jobs.items() for number in range(count)]
 
 
 def _find_renamed(old: Report, new: Report) -> tuple[set[str], set[str]]:
@@ -159,6 +176,8 @@ def list_question_ids(questions: Iterable[NewQuestion], others: Iterable[Differe
 
 
 def _build_difference(now: Result, was: Result | None, questions: list[Question]) -> Difference:
+    # Only the team knows which of the two lines for an unlisted job is true.
+    answers = questions[0].answers if [local_name(each.id) for each in questions] == [UNLISTED] else []
     return Difference(
         control=now.control,
         aspect=now.aspect,
@@ -166,7 +185,8 @@ def _build_difference(now: Result, was: Result | None, questions: list[Question]
         change="newly unknown",
         before=was.status if was else None,
         after=now.status,
-        why=" ".join(_describe(questions)),
+        why=append_answers(questions[0].text, answers) if answers else " ".join(_describe(questions)),
+        answers=answers or UNSET,
         at=questions[0].at,
         questions=[question.id for question in questions],
     )

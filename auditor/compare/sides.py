@@ -55,7 +55,7 @@ class Sides(Struct, frozen=True, dict=True):
     entry_errors: Mapping[str, Gap] = {}
     """Repository -> why its entry in `services` no longer matches it."""
     unlisted: Sequence[Difference] = ()
-    """The questions about new deployments and sources that `auditor.yaml` does not list."""
+    """The questions about new sources that `auditor.yaml` does not list."""
     lapsing: Sequence[Question] = ()
     """Questions whose confirmations the change ends, although the newer report cannot show this."""
     harmless: Collection[tuple[str, str]] = ()

@@ -3,6 +3,7 @@
 import json
 from pathlib import Path
 
+from auditor.analysis.questions.identities import UNLISTED
 from auditor.analysis.scope.declared import on_production
 from auditor.model.evidence import UNLISTED_JOBS, Evidence
 from tests import auditing
@@ -26,8 +27,9 @@ def collect(root: Path, jobs: list[str] | None = None, **settings) -> Evidence:
 
 
 def outcomes(evidence: Evidence) -> dict[str, str]:
-    """Return for each job the row by which it is production, `question`, `assumed` if the assumption about unlisted
-    jobs names it, or `no`."""
+    """Return for each job the row by which it is production, `question`, `unlisted` or `assumed` if the question or the
+    assumption about unlisted jobs names it, or `no`."""
+    asked = " ".join(gap.reason for gap in evidence.gaps if gap.topic and gap.topic.id.endswith(UNLISTED))
     assumed = " ".join(each.value for each in evidence.assumed if each.code == UNLISTED_JOBS)
     found = {}
     for identity, job in evidence.job.items():
@@ -36,6 +38,8 @@ def outcomes(evidence: Evidence) -> dict[str, str]:
             found[job.name] = changes[0].production_reason.rule
         elif questions(evidence, identity):
             found[job.name] = "question"
+        elif f"/{job.name}`" in asked:
+            found[job.name] = "unlisted"
         else:
             found[job.name] = "assumed" if f"/{job.name}`" in assumed else "no"
     return found

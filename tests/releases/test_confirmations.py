@@ -112,8 +112,8 @@ def test_a_reworded_gap_is_converted_only_if_its_file_is_unchanged(
 
 
 def test_an_assumption_whose_values_have_changed_is_not_converted(cases: Path, tmp_path: Path) -> None:
-    case = shutil.copytree(cases / "1.0.0/unlisted-jobs", tmp_path / "case")
-    earlier = api.read_report(cases / "reports/unlisted-jobs.json")
+    case = shutil.copytree(cases / "1.0.0/examples", tmp_path / "case")
+    earlier = api.read_report(cases / "reports/examples.json")
     audit = confirmations.audit_case(case)
     changed = replace(audit, assumed=[replace(each, values=("other",), value="other") for each in audit.assumed])
     for report, is_converted in (

@@ -10,6 +10,8 @@ from auditor.model.record import ORGANIZATION
 
 ASSUMED_PRODUCTION = "assumed-production"
 """Last part of the ID of the assumption that a job changes production."""
+UNLISTED = "unlisted-jobs"
+"""Last part of the ID of the question about the jobs that `services` does not list."""
 NO_DEPLOYMENT = join_id(ORGANIZATION, "coverage/deployments")
 """ID of the assumption that no job deploys to production."""
 SHORTER_PERIOD = join_id(ORGANIZATION, "coverage/period/")

@@ -98,6 +98,7 @@ def action_fields(
     fields["unread_tasks"] = list(dict.fromkeys(map(str, actions.unread_tasks))) or UNSET
     fields["proof_risks"] = list(dict.fromkeys(actions.proof_risks)) or UNSET
     fields["installations"] = _list_installations(actions) or UNSET
+    fields["packages"] = sorted(set(actions.fetched.packages)) or UNSET
     fields["unlisted"] = actions.unlisted or UNSET
     if "touches" in missing and actions.possible_changes:
         fields["possible_changes"] = actions.possible_changes

@@ -13,6 +13,7 @@ _REASONS = {
     "digest": "The files do not show where its digest comes from.",
     "address": "The files do not contain its address.",
     "submodules": "`git submodule update --remote` uses the newest commit of each submodule.",
+    "unlisted-command": "This command is not known to fetch only reviewed code.",
     "merge-base": "It is unknown whether `git merge-base` rejects unmerged code before this code runs.",
     "commit": "The files do not show which commit is checked out.",
     "patch": "The repository does not contain the patch that the job applies.",

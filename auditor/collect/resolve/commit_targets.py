@@ -91,8 +91,15 @@ def resolve_commit_targets(
                 hint = f"{unknown.hint} {describe_answer(identity)}"
                 unknown = replace(unknown, hint=hint, hint_type=unknown.hint_type or "declaration")
             yield unknown
-        yield identity, replace(job, touches=touches)
+        yield identity, _with_touches(job, touches, has_manifests=has_manifests)
     index.remove_taken()
+
+
+def _with_touches(job: Job, touches: list[Touch], *, has_manifests: bool) -> Job:
+    """Return a job with its resolved changes. If it is still unlisted, the manifests that it commits name another stage."""
+    if job.unlisted and has_manifests and all(each.commits or each.verb == "observe" for each in touches):
+        job = replace(job, unlisted=replace(job.unlisted, may_deploy=UNSET))
+    return replace(job, touches=touches)
 
 
 def _explain(resolved: Touch, touch: Touch, scope: Scope) -> Touch:

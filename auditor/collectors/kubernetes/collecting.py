@@ -26,6 +26,7 @@ from auditor.collectors.kubernetes.migrations import manifest_migrations
 from auditor.collectors.kubernetes.namespaces import is_production_assumed, namespaces
 from auditor.collectors.kubernetes.object_ids import object_ids
 from auditor.collectors.kubernetes.ownership import Ownership
+from auditor.collectors.kubernetes.people.argo_roles import ask_about_roles
 from auditor.collectors.kubernetes.resources import RBAC
 from auditor.collectors.kubernetes.unpinned_sources import fetched_facts
 from auditor.collectors.kubernetes.updaters import list_updates
@@ -109,6 +110,7 @@ def _people_facts(cluster: str, context: CollectContext, manifests: Manifests) -
             yield manifest_gap.gap("cluster_user", cluster)
             if context.scope.deployers or not manifests.objects:
                 yield manifest_gap.gap("deployer", cluster)
+    yield from ask_about_roles(cluster, manifests, context)
     if manifests.uncertain_rights or any(obj.group == RBAC for obj in manifests.objects):
         from auditor.collectors.kubernetes.people.administrators import find_administering_deployers
         from auditor.collectors.kubernetes.people.facts import people_in_manifests

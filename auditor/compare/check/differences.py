@@ -15,7 +15,6 @@ from auditor.compare.check import (
     missing_files,
     new_sources,
     unknown_files,
-    unlisted_jobs,
     unread_changes,
 )
 from auditor.compare.check.change import Change
@@ -83,10 +82,7 @@ def compare_evaluations(
             unevaluated=unknown.unevaluated,
             edits_unsupported=any(entry.product in unsupported for entry in unread),
             entry_errors=find_new_errors(base, after.report),
-            unlisted=[
-                *unlisted_jobs.list_questions(before.evidence, after.evidence, after.report, own.scope),
-                *new_sources.list_questions(before.evidence, after.evidence, after.report, own.scope),
-            ],
+            unlisted=list(new_sources.list_questions(before.evidence, after.evidence, after.report, own.scope)),
             lapsing=list(app_files.find_lapsing(before.evidence, after.evidence, after.report, own.renewed)),
             harmless=list_harmless_questions(before.evidence, after.evidence),
             incomplete=incomplete,

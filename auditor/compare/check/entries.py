@@ -2,8 +2,8 @@
 
 The entries of the target branch apply. A job that the change adds to an entry is production on both sides, so its
 existing findings are no regressions. A job that the change removes from an entry is still production, also under a new
-name. Each side gets only the jobs that exist there, unless its own entry lists one that does not. A new deployment
-that the change adds to `excluded_jobs` is excluded at once, which is a weakened rule.
+name. Each side gets only the jobs that exist there, unless its own entry lists one that does not. An unlisted
+deployment that the change adds to `excluded_jobs` is excluded at once, which is a weakened rule.
 """
 
 from collections.abc import Iterable, Mapping, Sequence
@@ -12,14 +12,17 @@ from typing import NamedTuple
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.analysis.scope.declared import is_listed, lists_job
+from auditor.analysis.scope.declared import is_excluded, is_listed, lists_job, remove_variants
 from auditor.analysis.scope.entry_lines import escape_name
 from auditor.analysis.scope.services import DeclaredService, find_service, is_glob, list_invalid_entries
-from auditor.compare.check.unlisted_jobs import list_excluded
 from auditor.compare.declarations import ChangedEntry, find_changed_entries, has_same_system
 from auditor.compare.facts import Changes
 from auditor.config import Configuration
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope, ServiceEntry
+from auditor.model.evidence import Evidence
+from auditor.model.facts.actions import SAME_COMMAND, UNLISTED_JOB
+from auditor.model.facts.pipelines import Job
 from auditor.model.ids import id_prefix, join_id, split_id
 from auditor.model.place import At, Source
 
@@ -72,7 +75,7 @@ def list_variants(changes: Changes, own: Scope, source: tuple[str, Source] | Non
         if gap.path in repositories:
             changed.setdefault(gap.path, ChangedEntry(gap.path, *(find_service(s, gap.path) for s in (scope, own))))
     jobs = {name: _merge_jobs(entry, changes) for name, entry in changed.items()}
-    excluded = list_excluded(changes.old, changes.new, own)
+    excluded = _list_excluded(changes.new, own)
 
     def create(bases: Mapping[str, DeclaredService]) -> Variant:
         older, newer = (
@@ -98,6 +101,27 @@ def list_variants(changes: Changes, own: Scope, source: tuple[str, Source] | Non
     }
     has_other_jobs = any({*side} != {*was.entry.jobs} for name, was in previous.items() for side in jobs[name])
     return create(previous) if has_other_jobs or excluded else None, create(previous | declared) if declared else None
+
+
+def describe_exclusions(after: Evidence, own: Scope) -> list[str]:
+    """Return how the new entries of `excluded_jobs` relax the audit."""
+    jobs = _list_excluded(after, own)
+    return [f"the evaluation of {job} as a production job, because `excluded_jobs` now lists it" for job in jobs]
+
+
+def _list_excluded(after: Evidence, own: Scope) -> list[str]:
+    """Return the unlisted jobs that may deploy, and that the change adds to `excluded_jobs`."""
+    is_possible = own.production.excluded_jobs and after.scope.services
+    jobs = with_entries(after.job, "touches", single="unlisted") if is_possible else ()
+    names = dict.fromkeys(remove_variants(identity) for identity, job in jobs if _may_deploy(job))
+    return [name for name in names if is_excluded(name, own) and not is_excluded(name, after.scope)]
+
+
+def _may_deploy(job: Job) -> bool:
+    """Return whether an unlisted job may deploy, and `excluded_jobs` can state that its target is not production."""
+    if job.unlisted:
+        return not job.basis and bool(job.unlisted.may_deploy or job.unlisted.rule != UNLISTED_JOB)
+    return any(each.production_reason and each.production_reason.rule == SAME_COMMAND for each in job.touches or ())
 
 
 def _merge_jobs(changed: ChangedEntry, changes: Changes) -> tuple[list[str], list[str]]:

@@ -7,6 +7,7 @@ from msgspec.structs import replace
 
 from auditor.compare.check import (
     app_files,
+    entries,
     lines,
     missing_files,
     new_safeguards,
@@ -15,7 +16,6 @@ from auditor.compare.check import (
     readings,
     rules,
     settings,
-    unlisted_jobs,
     unread_changes,
 )
 from auditor.compare.check.change import Change
@@ -42,7 +42,7 @@ def compare_sides(change: Change, sides: CheckedSides, evaluator: Evaluator) -> 
     subfolder, own_scope = configuration.root.relative_to(sides.old.top), (after.configuration or NO_RULES).scope
     own = Declarations(own_scope, app_files.list_renewed(before.configuration, after.configuration))
     compare_pair = partial(compare_evaluations, change, sides, subfolder, old.report, own)
-    answered = unlisted_jobs.describe_exclusions(old.evidence, new.evidence, own.scope)
+    answered = entries.describe_exclusions(new.evidence, own.scope)
     if both.edited:
         deciding = (before.configuration or NO_RULES).scope
         answered += new_sources.describe_declarations(old.evidence, new.evidence, new.report, deciding, own.scope)

@@ -528,6 +528,8 @@ class Upload(Record, frozen=True, kw_only=True):
     """Tool that uploads it."""
     name: str = ""
     """Destination. Empty if it is not written literally."""
+    packages: list[str] | UnsetType = UNSET
+    """Names in `package.json` and `pyproject.toml` in the folder of the step. Missing if there are none."""
     at: At
 
 

@@ -247,6 +247,9 @@ class Job(Fact, frozen=True, kw_only=True):
     """Images that the job runs."""
     inputs: list[Input] | UnsetType = UNSET
     """Everything that determines what the job does, other than the files of its own commit. Missing if there is nothing."""
+    packages: list[str] | UnsetType = UNSET
+    """Packages of npm and PyPI that the job or its Dockerfile installs without a lock file or a hash. Missing if none are
+    known."""
     runner: list[str] | UnsetType = UNSET
     """Labels of the runner in `runs-on`, and `group:NAME` for its group. Missing for gocdnext and for calls."""
     runner_access: bool | UnsetType = UNSET

@@ -25,7 +25,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.questions.commands import REFRESH, find_audit_commands
-from auditor.analysis.questions.identities import ASSUMED_PRODUCTION, is_about_role, shorten_id
+from auditor.analysis.questions.identities import ASSUMED_PRODUCTION, UNLISTED, is_about_role, shorten_id
 from auditor.analysis.saved_commands import list_answers
 from auditor.analysis.scope.entry_lines import format_setting, keep_declarations, list_as_entry, place_entry
 from auditor.model.evidence import DECLARED_EFFECT
@@ -111,7 +111,7 @@ class Entry(Struct, frozen=True, kw_only=True):
     @property
     def is_about_jobs(self) -> bool:
         """Return whether it assumes what a job does, which any result about this job depends on."""
-        return self.id.endswith((ASSUMED_PRODUCTION, "#unlisted-jobs")) or self.id.startswith(_DESCRIBED_EFFECT)
+        return self.id.endswith((ASSUMED_PRODUCTION, f"#{UNLISTED}")) or self.id.startswith(_DESCRIBED_EFFECT)
 
     @property
     def count(self) -> int:
@@ -206,6 +206,9 @@ def _choose_answer(report: Report, question: Question) -> Answer:
         record = report.confirmations[question.confirmation]
         terms = f"Requested by {record.requested_by}, approved by {record.approved_by}, expires {record.expires}"
         return Answer(type="confirmation", text=sentences([record.reason, terms]))
+    if question.state == "open" and question.id.endswith(f"#{UNLISTED}"):  # only the team knows which line is true
+        lines = (f"# {answer.text}\n{answer.example}" for answer in question.answers if answer.type == "declaration")
+        return Answer(type="declaration", text="Use one of these lines:", example="\n".join(lines))
     return next(iter(list_answers(question, report.saved_as)), Answer(type="edit", text=""))
 
 

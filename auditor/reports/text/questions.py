@@ -6,6 +6,7 @@ from msgspec.structs import replace
 from rich.text import Text
 
 from auditor.analysis.questions.commands import CONFIRM, list_login_commands
+from auditor.analysis.questions.identities import UNLISTED
 from auditor.analysis.questions.safe_answers import format_confirmation
 from auditor.model.record import group_by
 from auditor.model.report import Report
@@ -103,7 +104,7 @@ def _open(report: Report, entries: list[Entry], rows: list[services.Row], width:
     def weigh(entry: Entry) -> Need:
         if entry.is_setup or list_login_commands(entry.instruction):
             return Need.SETUP
-        if entry.is_essential:
+        if entry.is_essential or (entry.state == "open" and entry.id.endswith(f"#{UNLISTED}")):
             return Need.ANSWER
         if report.exit_code == 3 and entry.results:
             return Need.PATHS

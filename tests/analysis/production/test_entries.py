@@ -35,12 +35,12 @@ ASKED = {
     "unread workflow": (call("deploy", **INHERIT), "unlisted-unknown-environment"),
     "computed environment": (job(SITE, environment="${{ vars.TARGET }}"), "unlisted-unknown-environment"),
 }
-ASSUMED = {
+PACKAGE = job(step("npm publish", "NPM_TOKEN"))
+MAY_DEPLOY = {
     "deployment": job(SITE),
     "own environment": job(step("flyctl deploy --app blog", "FLY_API_TOKEN"), environment="blog"),
     "unknown script": job(step("./deploy.sh", "SSH_KEY")),
     "possible deployment": job(step("./run.sh", "SSH_KEY")),
-    "package": job(step("npm publish", "NPM_TOKEN")),
     "dispatch": dispatch(),
 }
 
@@ -60,7 +60,7 @@ def test_an_unlisted_job_with_a_declared_target_counts(tmp_path):
 def test_a_listed_job_for_any_environment_does_not_share_the_secrets_of_each(tmp_path):
     other = job(step("flyctl deploy --app tools", "FLY_API_TOKEN"), environment="tools")
     write(tmp_path, {"ship": SHIP | {"environment": "${{ vars.TARGET }}"}, "other": other})
-    assert outcomes(collect(tmp_path, LISTED))["other"] == "assumed"
+    assert outcomes(collect(tmp_path, LISTED))["other"] == "unlisted"
 
 
 def test_the_runner_of_a_listed_job_is_its_credential(tmp_path):
@@ -88,31 +88,37 @@ def test_a_namespace_of_the_manifests_is_a_question_that_can_be_closed(tmp_path)
     assert ("prod" in evidence.scope.production.namespaces, outcomes(evidence)["other"]) == (True, "question")
 
 
-@pytest.mark.parametrize("other", ASSUMED.values(), ids=ASSUMED)
-def test_any_other_job_is_an_assumption(tmp_path, other):
+@pytest.mark.parametrize("other", MAY_DEPLOY.values(), ids=MAY_DEPLOY)
+def test_any_other_job_that_may_deploy_is_a_question_until_it_is_excluded(tmp_path, other):
     write(tmp_path, {"other": other})
-    guessed = collect(tmp_path)
-    assert guessed.service or outcomes(guessed) == {"other": "question"}
     evidence = collect(tmp_path, [])
-    assert (outcomes(evidence), dict(evidence.service)) == ({"other": "assumed"}, {})
+    assert (outcomes(evidence), dict(evidence.service)) == ({"other": "unlisted"}, {})
+    evidence = collect(tmp_path, [], scope={"production": {"excluded_jobs": ["main.yml/other"]}})
     assert not [gap for gap in evidence.gaps if gap.kind.startswith("service")]
 
 
-def test_one_assumption_lists_the_jobs_and_their_secrets(tmp_path):
+def test_a_job_that_only_publishes_is_an_assumption(tmp_path):
+    write(tmp_path, {"other": PACKAGE})
+    evidence = collect(tmp_path, [])
+    (assumption,) = [each for each in evidence.assumed if each.code == UNLISTED_JOBS]
+    assert assumption.value == "`main.yml/other` (with NPM_TOKEN) does not change production"
+    assert not [gap for gap in evidence.gaps if gap.kind.startswith("service")]
+
+
+def test_one_question_lists_the_jobs_and_their_secrets(tmp_path):
     staging = job(step("flyctl deploy --app shop-staging", "STAGING_TOKEN"))
     push = job(step(PUSH.format("latest"), "REGISTRY_PASSWORD"), environment="cloud")
     write(tmp_path, {"site": job(SITE), "image": push, "staging": staging, "test": job(step("npm test", ""))})
     evidence = collect(tmp_path, [])
-    (assumption,) = [each for each in evidence.assumed if "main.yml" in each.what + each.value]
-    assert (assumption.code, assumption.subject) == (UNLISTED_JOBS, REPOSITORY)
-    assert assumption.value == (
-        "`main.yml/image` (with REGISTRY_PASSWORD) and `main.yml/site` (with AWS_SECRET_ACCESS_KEY) do not change production"
-    )
+    (topic,) = [gap.topic for gap in evidence.gaps if gap.kind == "service"]
+    assert topic.id == f"{REPOSITORY}#unlisted-jobs"
+    assert topic.known == "main.yml/image REGISTRY_PASSWORD\nmain.yml/site AWS_SECRET_ACCESS_KEY"
+    assert not [each for each in evidence.assumed if "main.yml" in each.what + each.value]
     assert "cloud" not in evidence.scope.production.environments
 
 
 def test_the_assumption_omits_a_package_that_would_not_count(tmp_path):
-    write(tmp_path, {"ship": SHIP, "package": ASSUMED["package"]})
+    write(tmp_path, {"ship": SHIP, "package": PACKAGE})
     assert outcomes(collect(tmp_path, LISTED))["package"] == "no"
 
 
@@ -192,7 +198,7 @@ def test_an_entry_applies_to_gocdnext(tmp_path):
     assert outcomes(collect(tmp_path, ["release/ship"])) == {
         "approve": "no",
         "ship": "listed-job",
-        "site": "assumed",
+        "site": "unlisted",
         "apply": "question",
         "migrate": "listed-target",
     }

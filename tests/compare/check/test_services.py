@@ -41,6 +41,11 @@ class Shop:
         code = run(["check", "--offline", "--base", "HEAD", "--fail-on", "low", *controls, *ASSUME_REVIEW, *options])
         return code, self.capfd.readouterr().out
 
+    def ask(self):
+        """Return the exit code, and the IDs of the new questions."""
+        code, output = self.run("--format", "json")
+        return code, json.loads(output)["comparison"].get("questions")
+
     def check(self):
         """Return the exit code, the changed results of jobs, and what the new rules disable."""
         code, output = self.run("--format", "json")
@@ -160,6 +165,7 @@ LINES = (
     "my-org/shop: {jobs: [main.yml/ship, main.yml/gallery]}",
     'scope: {production: {excluded_jobs: ["my-org/shop#main.yml/gallery"]}}',
 )
+ASKED = (3, ["my-org/shop#unlisted-jobs"])
 WORKER = job(step("npx wrangler deploy", "CLOUDFLARE_API_TOKEN"))
 SHIP_WITH_OTHER_KEY = job(step("aws s3 sync ./out s3://shop", "OTHER_KEY"))
 
@@ -185,13 +191,15 @@ def test_a_new_unlisted_deployment_is_a_question_with_both_lines(shop, output_fo
 def test_an_unlisted_job_that_starts_to_deploy_is_a_question(shop, before, after):
     shop.start(entry(), {"extra": before})
     shop.write(entry(), {"extra": after})
-    assert shop.check() == (3, {("extra", "newly unknown")}, [])
+    assert shop.ask() == ASKED
 
 
 QUIET = {
     "renamed": ({"pictures": GALLERY},),
     "moved": ({"gallery": GALLERY}, "other"),
     "edited": ({"gallery": job(step("npm ci", ""), step("aws s3 sync ./dist s3://gallery", "GALLERY_KEY"))},),
+    "removed": ({},),
+    "message": ({"gallery": job(*GALLERY["steps"], step("./notify.sh", "SLACK_WEBHOOK_URL"))},),
     "staging": ({"gallery": GALLERY, "staging": WORKER},),
     "lint": ({"gallery": GALLERY, "style": job(step("npx eslint .", "NPM_TOKEN")), "shared": call("lint")},),
 }
@@ -207,7 +215,7 @@ def test_other_unlisted_jobs_are_no_question(shop, name):
 def test_a_job_that_replaces_another_deployment_is_a_question(shop):
     shop.start(entry(), {"gallery": GALLERY})
     shop.write(entry(), {"pictures": SHIP})
-    assert shop.check()[:2] == (3, {("pictures", "newly unknown")})
+    assert shop.ask() == ASKED
 
 
 @pytest.mark.parametrize("added", [GALLERY, job(step("vercel deploy --prod", "VERCEL_TOKEN")), SHIP_WITH_OTHER_KEY])
@@ -233,12 +241,12 @@ def test_a_new_unlisted_job_of_gocdnext_is_a_question(shop):
     shop.start(entry(), {})
     pipeline += "  site: {stage: run, image: alpine, secrets: [FLY_API_TOKEN], script: [flyctl deploy]}\n"
     write_file(shop.root, ".gocdnext/release.yaml", pipeline)
-    assert shop.check() == (3, {("site", "newly unknown")}, [])
+    assert shop.ask() == ASKED
 
 
-def test_a_renamed_unlisted_deployment_is_a_stated_assumption(shop):
-    shop.start(LISTED[0], {"ship": SHIP, "pictures": GALLERY})
-    shop.write(LISTED[0], {"ship": SHIP, "gallery": GALLERY})
+def test_a_new_unlisted_publisher_is_a_stated_assumption(shop):
+    shop.start(entry(), {})
+    shop.write(entry(), {"gallery": job(step("npm publish", "NPM_TOKEN"))})
     code, output = shop.run("--format", "markdown")
     assert (code, "Assumed:" in output, "main.yml/gallery" in output) == (0, True, True)
     assert "does not change production. To count a job, add it to `jobs` of" in output

@@ -1,1 +1,1 @@
-"""The closed lists of what is known to be safe, one YAML file for each mark."""
+"""The shapes that are known to be safe, in one YAML file for each mark. Any other shape gives a question."""

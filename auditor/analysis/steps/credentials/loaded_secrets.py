@@ -20,9 +20,14 @@ _HAS_LOADED = "has loaded secrets"
 """Key in `Actions.current`, set when variables can contain secrets that the pipeline does not name."""
 
 
+def loads_secrets(action: str) -> bool:
+    """Return whether an action provides the values of a secret manager to later steps."""
+    return _LOADING_ACTION.search(action) is not None
+
+
 def note_action(name: str, context: JobContext) -> None:
     """Note an action that provides the values of a secret manager to later steps."""
-    if _LOADING_ACTION.search(name):
+    if loads_secrets(name):
         context.actions.current[_HAS_LOADED] = name
 
 

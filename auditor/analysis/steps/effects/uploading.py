@@ -4,7 +4,10 @@ elsewhere."""
 import re
 from typing import Literal
 
+from msgspec import UNSET
+
 from auditor.analysis.steps.context import JobContext, remove_marks
+from auditor.analysis.steps.inputs.packages import list_own_packages
 from auditor.model.facts.actions import Upload
 from auditor.model.place import At
 from auditor.readers.shell.state import Command
@@ -33,7 +36,8 @@ def record_upload(
     context: JobContext, kind: Literal["package", "chart", "layers"], tool: str, name: str, at: At
 ) -> None:
     """Record an upload once."""
-    upload = Upload(what=kind, tool=tool, name=remove_marks(name)[:200], at=at)
+    packages = list(list_own_packages(context)) if kind == "package" else []
+    upload = Upload(what=kind, tool=tool, name=remove_marks(name)[:200], packages=packages or UNSET, at=at)
     if upload not in context.actions.uploads:
         context.actions.uploads.append(upload)
 

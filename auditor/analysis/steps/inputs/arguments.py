@@ -17,8 +17,10 @@ from auditor.analysis.steps.commands.interpreting import HARMLESS, list_launched
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.inputs.fetched import Download
 from auditor.analysis.steps.inputs.git_references import describe_git_reference, remove_label
+from auditor.analysis.steps.inputs.packages import record_packages
 from auditor.analysis.steps.inputs.pulled_files import note_pulled_files
 from auditor.analysis.steps.inputs.sources import BUCKETS, describe_address
+from auditor.analysis.steps.inputs.unlisted_commands import record_unlisted_command
 from auditor.analysis.tools.matching import Call, find_tool, match_command
 from auditor.model.facts.inputs import Input
 from auditor.model.ids import repository_of
@@ -49,6 +51,7 @@ def record_arguments(command: Command, context: JobContext) -> None:
         started = list_launched_words(command.words)
         if call is not None:
             _record_row(call, command, context)
+            record_packages(command, context)
         if not started:
             break
         command = replace(command, words=started)
@@ -56,6 +59,7 @@ def record_arguments(command: Command, context: JobContext) -> None:
         _record_row(match.call, match.command, context)
         if match.call.rule.installs or match.call.rule.effect in _WITHOUT_CODE:
             return
+    record_unlisted_command(command, context)
     if not outer.is_expanded and _is_undescribed(command, call):
         _record_undescribed(command, context)
 

@@ -23,4 +23,4 @@ neutral: [
 ]
 
 # Programs that install or apply what they read, also from a pipe or a file with the name of a data format.
-appliers: [bsdtar, funzip, helm, helmfile, kubectl, oc, psql, ssh, tar, terraform, tofu, unzip]
+appliers: [bsdtar, funzip, helm, helmfile, kubectl, oc, patch, psql, ssh, tar, terraform, tofu, unzip]

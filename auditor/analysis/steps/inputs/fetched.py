@@ -81,6 +81,8 @@ class Fetched(Struct):
     created_containers: dict[str, str] = {}
     """Name or ID of a container of `docker create` -> its image."""
     outputs: list[Output] = []
+    packages: list[str] = []
+    """The packages that it installs without a lock file or a hash."""
     stored: list[str] = []
     """The objects that the job writes to buckets."""
     tested_images: list[str] = []

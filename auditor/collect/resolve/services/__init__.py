@@ -14,6 +14,7 @@
 8. `access` and `access_accounts` keep the names: who has which permission, and who can act alone.
 9. `job_reviews` lists the paths of each job that need no review, for the process `reviewed`.
 10. `plans` adds to each step of a plan the jobs that it stops, and the settings that it deletes.
+11. `uncounted` adds the questions about jobs that no count includes.
 
 Evidence that is configured but unread becomes `unread` in the permissions. A source that is not configured becomes an
 assumption (`assumptions`), except for GitHub, because every path through Git depends on its rules.

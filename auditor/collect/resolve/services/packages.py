@@ -77,6 +77,11 @@ def _uploads_package(job: Job) -> bool:
     return any(upload.what == "package" and not _TEST_REGISTRY.search(upload.name) for upload in job.uploads or ())
 
 
+def list_package_names(job: Job) -> list[str]:
+    """Return the known names of the packages that a job uploads, except those for a test registry."""
+    return [name for each in job.uploads or () if not _TEST_REGISTRY.search(each.name) for name in each.packages or ()]
+
+
 def _list_releases(job: Job) -> list[Publish]:
     releases = (image for image in job.publishes or () if image.tag_kind == "release" or image.tag == "latest")
     return [image for image in releases if not _TEST_REGISTRY.search(image.image)]

@@ -12,6 +12,7 @@ from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.credentials.entrances import Entrance
 from auditor.collect.resolve.services.credentials.private_forks import add_fork_path
 from auditor.collect.resolve.services.credentials.stored_secrets import add_shared_secrets
+from auditor.collect.resolve.services.credentials.unknown_logins import list_unknown_logins
 from auditor.collect.resolve.services.credentials.workflow_credentials import Credentials
 from auditor.collect.resolve.services.environments import Protection
 from auditor.collect.resolve.services.plans.job_refs import describe_refs, select_allowed
@@ -85,7 +86,7 @@ def add_workflow_job(
     entrances, not_evaluated = credentials.find(item, repository, own_refs)
     paths.not_evaluated.update(filter(None, [not_evaluated]))
     in_file, added = _list_needed_gates(item, repository), list[Job]()
-    for entrance in entrances:
+    for entrance in (*entrances, *list_unknown_logins(item)):
         protection = repository.environments.find(entrance.environment) if entrance.environment else None
         paths.not_evaluated.update([OTHER_BRANCHES] if protection and protection.protected_branches else [])
         gates = [*in_file, *(protection.gates if protection is not None else ())]

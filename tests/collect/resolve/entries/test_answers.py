@@ -43,7 +43,7 @@ def test_the_line_of_an_assumed_job_removes_it(tmp_path):
     write(tmp_path, {"ship": SHIP, "other": blog})
     (line,) = [each.line for each in audit(tmp_path).assumed if (each.code, each.subject) == (PRODUCTION_JOB, OTHER)]
     assert yaml.safe_load(line) == {"services": {REPOSITORY: {"jobs": ["main.yml/ship"]}}}
-    assert outcomes(audit(tmp_path, line)) == {"ship": "listed-job", "other": "assumed"}
+    assert outcomes(audit(tmp_path, line)) == {"ship": "listed-job", "other": "unlisted"}
 
 
 def test_an_entry_is_not_recommended_against_a_shared_credential(tmp_path):
@@ -52,10 +52,10 @@ def test_an_entry_is_not_recommended_against_a_shared_credential(tmp_path):
     assert "excluded_jobs" in line
 
 
-def test_the_first_screen_states_the_assumption_about_unlisted_jobs(tmp_path):
+def test_the_first_screen_has_the_question_about_unlisted_jobs(tmp_path):
     write(tmp_path, {"ship": SHIP, "other": job(step("./deploy.sh", "SSH_KEY"))})
     page = flat(screen(auditing.judge(collect(tmp_path, ["main.yml/ship"]))))
-    assert re.search(r"Q\d+ Assumed: .{0,200}main.yml/other", page)
+    assert re.search(r"Q\d+: Job `?main.yml/other`? may deploy to production", page)
 
 
 @pytest.mark.parametrize(

@@ -12,7 +12,7 @@ from tests.helpers.workflows import write_file
 
 @pytest.mark.parametrize(
     ("namespace", "outcome"),
-    [("prod", "production-files"), ("pay-dev", "assumed"), ("pay", "question"), ("", "assumed")],
+    [("prod", "production-files"), ("pay-dev", "assumed"), ("pay", "question"), ("", "unlisted")],
 )
 def test_the_manifests_in_the_commit_of_an_unlisted_job_decide(tmp_path, namespace, outcome):
     edit = script('sed -i "s|image: .*|image: ghcr.io/my-org/pay@$DIGEST|" blue/pay.yaml\n' + PUSH)

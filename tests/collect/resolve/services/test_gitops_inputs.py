@@ -369,3 +369,37 @@ def test_an_accepted_path_stays_accepted_only_while_its_application_exists(tmp_p
     configuration = msgspec.structs.replace(new.configuration, waivers=[waiver])
     report = auditing.judge(msgspec.structs.replace(new, configuration=configuration))
     assert auditing.statuses(report)[key] == ("waived" if is_added else "fail")
+
+
+def asks_about_roles(evidence):
+    return any((gap.kind, gap.code) == ("service.exact", "argocd.roles") for gap in evidence.gaps)
+
+
+def roles(default):
+    metadata = {"name": "argocd-rbac-cm", "namespace": "argocd"}
+    return {"apiVersion": "v1", "kind": "ConfigMap", "metadata": metadata, "data": {"policy.default": default}}
+
+
+def patched(default):
+    base = f"https://raw.githubusercontent.com/argoproj/argo-cd/{COMMIT}/manifests/install.yaml"
+    kustomization = {"namespace": "argocd", "resources": [base], "patches": [{"path": "roles.yaml"}]}
+    return file("argocd/kustomization", kustomization) | file("argocd/roles", roles(default))
+
+
+def installed(default):
+    values = {"configs": {"rbac": roles(default)["data"]}}
+    source = chart("9.0.0", "https://argoproj.github.io/argo-helm", "argo-cd", valuesObject=values)
+    return application(source, name="argocd", namespace="argocd")
+
+
+@pytest.mark.parametrize("write", [lambda default: file("roles", roles(default)), patched, installed])
+@pytest.mark.parametrize("default", ["role:admin", "role:readonly"])
+def test_the_roles_of_argo_cd_are_read_in_each_form(tmp_path, write, default):
+    assert asks_about_roles(audit(tmp_path, write(default))) == (default == "role:admin")
+
+
+def test_a_generator_for_the_roles_of_argo_cd_is_a_question(tmp_path):
+    generator = {"name": "argocd-rbac-cm", "literals": ["policy.default=role:admin"]}
+    files = file("argocd/kustomization", {"configMapGenerator": [generator]})
+    evidence = audit(tmp_path, files)
+    assert (interval(evidence, GITOPS), asks_about_roles(evidence)) == (OPEN, True)

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.steps.inputs.git_references import describe_git_reference
+from auditor.analysis.steps.inputs.packages import record_image_packages
 from auditor.analysis.steps.inputs.sources import describe_address, describe_excess, describe_registry
 from auditor.analysis.tools.matching import Call, find_tool, match_command
 from auditor.model.facts.inputs import Input
@@ -41,6 +42,7 @@ def record_build_inputs(
         return
     actions.fetched.located_builds.add(at)
     dockerfile = parse_dockerfile(text)
+    record_image_packages(dockerfile, folder, at, context)
     values = _read_arguments(dockerfile, arguments)
     images, references = _list_images(dockerfile), _list_references(dockerfile)
     if max(len(images), len(references)) > MAX_ITEMS:

@@ -1,0 +1,49 @@
+"""Ask about the packages that production installs, and that an audited job uploads. Call this after the count."""
+
+from collections.abc import Iterator
+
+from auditor.collect.resolve.services.audit import Audit, ask, doubt
+from auditor.collect.resolve.services.packages import list_package_names
+from auditor.evidence.compressed import with_entries
+from auditor.model.facts.pipelines import Job
+from auditor.model.gap import Gap
+from auditor.model.ids import local_name, repository_of
+
+_HINT = (
+    "Install the package from a lock file, or with its hash. Or let only reviewed code upload it, and list the job that "
+    "uploads it under `services`."
+)
+
+
+def ask_about_packages(audit: Audit) -> Iterator[tuple[str, Gap]]:
+    """Yield each repository that installs a package which one person may be able to upload, with its question."""
+    jobs = audit.facts["job"]
+    uploaders = [
+        (name, identity, job) for identity, job in with_entries(jobs, "uploads") for name in list_package_names(job)
+    ]
+    if not uploaders:
+        return
+    releasing = {identity: job for identity, job in jobs.items() if _reaches_production(job)}
+    earlier = {name: jobs[name] for job in releasing.values() for name in job.after if name in jobs}
+    for identity, job in (releasing | earlier).items():
+        repository = repository_of(identity)
+        for name, source, uploader in uploaders:
+            if name in (job.packages or ()) and not _needs_enough_people(source, uploader, repository, audit):
+                reason = (
+                    f"Job `{local_name(identity)}` installs the package `{name}` for production. One person may be able "
+                    f"to upload it with the credentials of `{source}`."
+                )
+                topic = ask("package", name, of=repository, known=repository_of(source), hidden=True)
+                yield repository, doubt(reason, _HINT, job.at, topic=topic)[0]
+
+
+def _reaches_production(job: Job) -> bool:
+    return bool(job.basis) or any(each.is_release for each in job.production_images or ())
+
+
+def _needs_enough_people(identity: str, uploader: Job, user: str, audit: Audit) -> bool:
+    """Return whether the count of the repository `user` includes an upload, or another count proves enough people."""
+    service = audit.facts["service"].get(owner := repository_of(identity))
+    if service is None or not uploader.basis:
+        return False
+    return owner == user or bool(service.least >= audit.required_people)
