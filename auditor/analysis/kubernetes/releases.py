@@ -58,7 +58,7 @@ def releases(obj: Object, objects: list[Object]) -> Iterator[Release]:
     if obj.is_a("helm.toolkit.fluxcd.io", "HelmRelease"):
         yield _flux(obj, objects)
     elif obj.is_a("argoproj.io", "Application", "ApplicationSet"):
-        yield from _argo(obj)
+        yield from (read_argo_release(obj, application, source) for application, _, source in deployed_sources(obj))
     elif obj.is_a("helm.cattle.io", "HelmChart"):
         yield _k3s(obj, objects)
     elif obj.kind == "HelmChartInflationGenerator":
@@ -120,44 +120,30 @@ def deployed_sources(obj: Object) -> Iterator[tuple[Node, Node, Node]]:
     application = obj.node.get("spec", "template") if obj.kind == "ApplicationSet" else obj.node
     spec = application.get("spec") if application is not None else None
     if application is not None and spec is not None:
-        yield from (
-            (application, spec, source)
-            for source in (spec.get("source"), *items(spec, "sources"), spec.get("sourceHydrator", "drySource"))
-            if source is not None
-        )
-
-
-def _argo(obj: Object) -> Iterator[Release]:
-    for application, spec, source in deployed_sources(obj):
-        helm = source.get("helm") or Node(source.line, source.column, "", "map", entries={})
-        layers: list[Layer] = [("inside", file) for file in helm.children("valueFiles")]
         # upstream: argoproj/argo-cd pkg/apis/application/v1alpha1/types.go, since 2.6
-        layers += _layer_at(helm, ("values", "valuesObject")) or _layer_at(helm, ("text", "values"))
-        layers += [("set", parameter) for parameter in items(helm, "parameters")]
-        layers += _layer_at(helm, ("lost", "fileParameters"))
-        layers += _layer_at(obj.node.get("spec") or obj.node, ("lost", "templatePatch"))
-        address, path = source.text_at("repoURL"), source.text_at("path")
-        chart = source.text_at("chart") or (address if address.startswith("oci://") else path)
-        if "{{" in chart:  # a generator sets the name
-            chart = next(
-                (
-                    generator_text
-                    for generator_text in _texts(obj.node.get("spec", "generators"))
-                    if generator_text in {"kyverno", "policy-controller", "connaisseur"}
-                ),
-                chart,
-            )
-            layers.append(("lost", source))
-        name = helm.text_at("releaseName") or application.text_at("metadata", "name")
-        yield Release(
-            obj,
-            chart,
-            path if chart == path else "",
-            name,
-            spec.text_at("destination", "namespace"),
-            source.text_at("targetRevision"),
-            layers,
-        )
+        sources = [*items(spec, "sources")] or [spec.get("source")]
+        for source in filter(None, (*sources, spec.get("sourceHydrator", "drySource"))):
+            yield application, spec, source
+
+
+def read_argo_release(obj: Object, application: Node, source: Node) -> Release:
+    """Return the release of one source of an Application, or of the template of an ApplicationSet."""
+    helm = source.get("helm") or Node(source.line, source.column, "", "map", entries={})
+    layers: list[Layer] = [("inside", file) for file in helm.children("valueFiles")]
+    # upstream: argoproj/argo-cd pkg/apis/application/v1alpha1/types.go, since 2.6
+    layers += _layer_at(helm, ("values", "valuesObject")) or _layer_at(helm, ("text", "values"))
+    layers += [("set", parameter) for parameter in items(helm, "parameters")]
+    layers += _layer_at(helm, ("lost", "fileParameters"))
+    layers += _layer_at(obj.node.get("spec") or obj.node, ("lost", "templatePatch"))
+    address, path = source.text_at("repoURL"), source.text_at("path")
+    chart = source.text_at("chart") or (address if address.startswith("oci://") else path)
+    if "{{" in chart:  # a generator sets the name
+        texts = _texts(obj.node.get("spec", "generators"))
+        chart = next((text for text in texts if text in {"kyverno", "policy-controller", "connaisseur"}), chart)
+        layers.append(("lost", source))
+    name = helm.text_at("releaseName") or application.text_at("metadata", "name")
+    namespace = application.text_at("spec", "destination", "namespace")
+    return Release(obj, chart, path if chart == path else "", name, namespace, source.text_at("targetRevision"), layers)
 
 
 def _k3s(obj: Object, objects: list[Object]) -> Release:

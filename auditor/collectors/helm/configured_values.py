@@ -69,13 +69,15 @@ class ConfiguredValues:
         )
 
     def _choose_digest_value(self, found: ChartSpec) -> str | None:
-        """Return "" if a delivery omits the digest that the entry sets, because an example digest would hide this."""
+        """Return "" if a delivery omits a digest, because an example digest would hide this."""
+        if found.digest_value is not None:
+            return found.digest_value
         if self.spec.digest_value or self._is_complete:
             return self.spec.digest_value
         omitted = self.spec.set.keys() - _list_settings(found).keys()
         if found.delivery and any(key.endswith("digest") for key in omitted):
             return ""
-        return self.spec.digest_value if found.digest_value is None else found.digest_value
+        return self.spec.digest_value
 
     def _replace_unread(self, found: ChartSpec, answered: list[str]) -> list[Layer]:
         """Return the layers with the entry's further ones in the place of the first that it answers."""

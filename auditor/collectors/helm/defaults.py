@@ -93,7 +93,7 @@ def omit_delivered_values(entries: list[dict[str, object]]) -> list[dict[str, ob
     """Return entries without inline values, which can be secrets, and without what each audit reads from deliveries."""
     kept: list[dict[str, object]] = []
     for entry in entries:
-        omitted = {"delivery", "set", "default_values"} if "delivery" in entry else set()
+        omitted = {"delivery", "set", "default_values", "digest_value"} if "delivery" in entry else set()
         values = entry.get("values")
         names = [layer for layer in values if isinstance(layer, str)] if isinstance(values, list) else []
         short = {key: value for key, value in (entry | {"values": names}).items() if key not in omitted and value != []}
@@ -132,17 +132,15 @@ def _describe_delivery(chart: Path, delivery: Delivery, base: Path) -> dict[str,
 
 
 def _omits_digest(chart: Path, delivery: Delivery) -> bool:
-    """Return whether a deployment sets a tag and leaves the digest beside it empty. An example digest would hide this."""
-    given: dict[str, str] = {}
+    """Return whether a deployment has no value for a digest, or leaves one empty. An example digest would hide this."""
+    given = _flatten(parse_file(chart / "values.yaml")) if delivery.default_values else {}
     for layer in delivery.values:
         if isinstance(layer, InlineValues):
             given |= _flatten(parse(layer.inline))
         elif not EXTERNAL_FILE.match(layer):
             given |= _flatten(parse_file(delivery.repository / layer))
-    given |= delivery.set
-    digests = [key.removesuffix("tag") + "digest" for key in given if f".{key}".endswith(".image.tag")]
-    values = _flatten(parse_file(chart / "values.yaml") if digests else []) | given
-    return any(values.get(key, "") in {"", "null"} for key in digests)
+    digests = [value for key, value in (given | delivery.set).items() if f".{key}".endswith(".image.digest")]
+    return not digests or not {"", "null", "~"}.isdisjoint(digests)
 
 
 def _flatten(documents: list[Node]) -> dict[str, str]:

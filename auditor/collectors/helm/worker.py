@@ -15,6 +15,7 @@ MAX_CPU_SECONDS = 60
 MAX_OUTPUT = 48 * 1024**2
 EXIT_TOO_MUCH = 9
 """The exit code if the output is too large or the memory limit is reached."""
+_EMPTY = "auditor-empty-value"
 
 
 def set_limits() -> None:
@@ -66,7 +67,9 @@ def render(request: dict[str, Any]) -> dict[str, Any]:
     for text in request["values"]:
         values = merge_values(values, helm.values_from_yaml(text), indexed=False)
     for key, value in request["set"]:
-        values = merge_values(values, helm.parse_set_string(f"{key}={value}"), indexed="[" in key)
+        # Without the earlier values, Helm drops an item of a list whose only value is empty.
+        setting = json.dumps(helm.parse_set_string(f"{key}={value or _EMPTY}")).replace(_EMPTY, "")
+        values = merge_values(values, json.loads(setting), indexed="[" in key)
     with helm.Chart.load(request["chart"]) as chart:
         return {
             "manifests": chart.render(values, name=request["release"], namespace=request["namespace"], is_upgrade=False)

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHARTS, controller_of_chart
 from auditor.analysis.kubernetes.objects import VALUES, Manifests, Object
-from auditor.analysis.kubernetes.values import items
+from auditor.analysis.kubernetes.releases import deployed_sources
 from auditor.analysis.vocabulary.stages import is_platform_namespace
 from auditor.collectors.kubernetes.engines import configures_controller, is_any_controller
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS, find_kind
@@ -127,12 +127,7 @@ def unread_deployment(manifests: Manifests, context: CollectContext) -> str:
         if obj.is_a("source.toolkit.fluxcd.io", *_SOURCES):
             addresses = [obj.node.text_at("spec", "url") or obj.name]
         elif obj.is_a(_ARGO, "Application", "ApplicationSet"):
-            spec = obj.node.get("spec", "template", "spec") or obj.node.get("spec")
-            sources = [
-                source
-                for source in ((spec.get("source") if spec is not None else None), *items(spec, "sources"))
-                if source
-            ]
+            sources = (source for _, _, source in deployed_sources(obj))
             addresses = [source.text_at("repoURL") for source in sources if _deploys_folder(source)]
         charts = [
             release.chart

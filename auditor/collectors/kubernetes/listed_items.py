@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.applied.sources import EXTERNAL_FILE, list_override_files
+from auditor.analysis.kubernetes.applied.sources import EXTERNAL_FILE
 from auditor.analysis.kubernetes.generators import fill
 from auditor.analysis.kubernetes.hooks import is_skipped
 from auditor.analysis.kubernetes.objects import Manifests, Object
@@ -165,8 +165,6 @@ class ListedItems:
             if not field.endswith("source.plugin") or source.plugin is not None:  # otherwise another source has it
                 workloads = self._list_in_files(files)
                 yield replace(item, at=obj.at(node), text=field, known=hash_node(node), workloads=workloads)
-        if source.is_from_git and list_override_files(source.folder, source.name):
-            return  # these files replace the images of the delivery
         values = (source.repository / name for name in source.values_files if not EXTERNAL_FILE.match(name))
         # The output of a chart in a Git repository is searched instead of its values files.
         for root in (source.node, *(node for path in values if not source.path for node in self._read_file(path))):

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from os.path import normpath
 from pathlib import Path
 
+from auditor.analysis.kubernetes.applied.sources import AppliedSource
 from auditor.analysis.kubernetes.helmfile import skips_missing_files
 from auditor.analysis.kubernetes.installation import CHART, is_disabled
 from auditor.analysis.kubernetes.objects import Manifests
@@ -38,10 +39,10 @@ def read_values(release: Release, context: CollectContext) -> tuple[Node, list[t
     return values, unread
 
 
-def read_dependency_values(release: Release, chart: Path, context: CollectContext) -> Iterator[tuple[Node, bool]]:
+def read_dependency_values(source: AppliedSource, context: CollectContext) -> Iterator[tuple[Node, bool]]:
     """Yield the values that a chart of the repository passes to each enabled external dependency if Argo CD installs
     it, and whether they are final. The collector `helm` reports a chart that cannot be read."""
-    layers = Layers(Manifests(), context)
+    release, chart, layers = source.release, source.folder, Layers(Manifests(), context)
     try:
         metadata = layers.file(chart / CHART) if exists(chart / CHART) else None
     except Unreadable, TextError:
@@ -51,7 +52,7 @@ def read_dependency_values(release: Release, chart: Path, context: CollectContex
     for dependency in metadata.children("dependencies") if metadata is not None else ():
         if dependency.text_at("repository").partition(":")[0] not in {"", "file"}:
             values = layers.merge_values([*defaults, *given], release.object, chart)
-            is_final = values.whole and not any(chart.glob(".argocd-source*"))
+            is_final = values.whole and source.unread_override is None
             known = values if values.whole else layers.merge_values(defaults, release.object, chart)
             own = known.node.get(dependency.text_at("alias") or dependency.text_at("name"))
             if own is not None and not (is_final and is_disabled(dependency, values.node)):

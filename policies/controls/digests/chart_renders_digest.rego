@@ -9,7 +9,7 @@
 #     Other post-renderers give an unknown result.
 #   - An image with both a tag and a digest passes, because the digest has priority.
 #   - `auditor` passes the digest in the value that `digest_value` names, or in `image.digest`. If neither
-#     exists, it uses the chart's other digest values. It passes none if Argo CD or Flux sets only a tag.
+#     exists, it uses the chart's other digest values. Argo CD and Flux must set the digest themselves.
 #   - If the chart cannot be rendered, an image that ends with a known tag fails. Otherwise, the result is
 #     unknown. So is that of an image that ends with an unresolved variable, such as `${IMAGE}`.
 # related_resources:

@@ -46,13 +46,18 @@ def write(folder: Path, files: dict[str, str]) -> Path:
 
 
 def readable(entries):
-    """Return discovered entries with their inline values as data, and without the file of their delivery."""
+    """Return discovered entries with their inline values as data, without their delivery and its digest value."""
 
     def read(layer):
         return layer if isinstance(layer, str) else json.loads(layer["inline"])
 
+    omitted = {"delivery", "digest_value"}
     return [
-        {key: list(map(read, value)) if key == "values" else value for key, value in entry.items() if key != "delivery"}
+        {
+            key: list(map(read, value)) if key == "values" else value
+            for key, value in entry.items()
+            if key not in omitted
+        }
         for entry in entries
     ]
 

@@ -218,7 +218,7 @@ def test_a_post_renderer_may_pin_the_image_instead_of_a_value(tmp_path):
     files = {
         "charts/shop/values.yaml": {"image": {"digest": ""}},
         "charts/shop/templates/deployment.yaml": TEMPLATE.replace(
-            "{{ .Values.reference", NAME + "@{{ .Values.image.digest"
+            "{{ .Values.reference", NAME + "{{ with .Values.image.digest }}@{{ . }}{{ end"
         ),
         "a.yaml": release(PIN),
     }
@@ -346,7 +346,8 @@ def test_a_secret_that_keeps_its_password(action, is_known, tmp_path):
         ({"deploy.sh": "argocd app set shop \\\n -p image.digest=$D"}, {"tag": "v2"}, "pass"),
         ({"deploy.sh": "argocd app set shop-staging -p image.digest=$D"}, {"tag": "v2"}, "fail"),
         ({"deploy.sh": "# argocd app set shop -p image.digest=$D"}, {"tag": "v2"}, "fail"),
-        (configure(digest_value="image.digest"), {"tag": "v2"}, "pass"),
+        (configure(digest_value="image.digest"), {"tag": "v2"}, "fail"),
+        ({}, {}, "fail"),
         (configure(release="shop", set={"image.digest": DIGEST}), {"tag": "v2"}, "fail"),
         (configure(release="shop", set={"image.digest": DIGEST}), {}, "fail"),
         (configure(release="shop", set={"image.digest": DIGEST}), {"digest": DIGEST.replace("ab", "cd")}, "pass"),

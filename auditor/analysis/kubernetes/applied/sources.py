@@ -6,13 +6,15 @@ from os.path import isdir, isfile, normpath
 from pathlib import Path
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applied.expansion import expand, find_patterns
 from auditor.analysis.kubernetes.applied.flux_sources import FluxSources, read_reference
+from auditor.analysis.kubernetes.applied.overrides import ReadOverride, merge_overrides, parse_override
 from auditor.analysis.kubernetes.generators import Parameters, deploys_previews, fill
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.objects import DeliveryKey, Object
-from auditor.analysis.kubernetes.releases import Release, deployed_sources, releases
+from auditor.analysis.kubernetes.releases import Release, deployed_sources, read_argo_release, releases
 from auditor.readers.folders import is_below, parents_of, shared_path
 from auditor.readers.text.yaml import Node
 
@@ -36,9 +38,11 @@ class AppliedSource(Struct, frozen=True, eq=False, kw_only=True):
     applied_from: Path
     """The folder of the kustomization that builds the object if this is known, otherwise that of its file."""
     node: Node
-    """The source of an Application, or the `spec` of an object of Flux."""
+    """The source of an Application after its `.argocd-source*.yaml` files, or the `spec` of an object of Flux."""
+    unread_override: Path | None
+    """One of these files that could not be read. It may change anything."""
     release: Release
-    """The chart and its values, as written."""
+    """The chart and its values."""
     parameters: Parameters
     repository: Path
     """The folder that `path` and `values_files` are relative to."""
@@ -102,6 +106,7 @@ def read_sources(
     flux: FluxSources = NO_SOURCES,
     locate_chart: Callable[[Release, str], tuple[Release, Path] | None] = lambda _release, _url: None,
     applied_from: Path | None = None,
+    read_override: ReadOverride = parse_override,
 ) -> Iterator[AppliedSource]:
     """Yield the sources that an object in a file applies, once for each generated Application.
 
@@ -125,19 +130,29 @@ def read_sources(
             path = written and normpath(fill(written, parameters).lstrip("/"))
             if not _can_exist(path):
                 continue
+            folder = shared_path(normpath(root / path))
+            name = fill(application.text_at("metadata", "name"), parameters)
+            merged, unread, final = node, None, release
+            if path and obj.group == "argoproj.io":
+                merged, unread = merge_overrides(node, folder, name, root, read_override)
+            if merged is not node:
+                changed = read_argo_release(obj, application, merged)
+                final = replace(release, name=changed.name, layers=changed.layers)
+            names = (fill(layer.text, parameters) for kind, layer in final.layers if kind == "inside")
             yield AppliedSource(
                 by=obj,
                 file=file,
                 applied_from=applied_from or file.parent,
-                node=node,
-                release=release,
+                node=merged,
+                unread_override=unread,
+                release=final,
                 parameters=parameters,
                 repository=root,
                 path=path,
-                folder=shared_path(normpath(root / path)),
+                folder=folder,
                 patterns=patterns,
-                values_files=[resolve_values_file(fill(name, parameters), release, path) for name in files],
-                name=fill(application.text_at("metadata", "name"), parameters),
+                values_files=[resolve_values_file(each, release, path) for each in names],
+                name=name,
                 namespace=fill(release.namespace, parameters),
                 cluster=fill(read_cluster(application), parameters),
                 server=fill(application.text_at("spec", "destination", "server"), parameters),
@@ -186,8 +201,8 @@ def has_other_destination(obj: Object) -> bool:
 def list_declared(obj: Object, flux: FluxSources = NO_SOURCES) -> Iterator[tuple[Node, Node, Release]]:
     """Yield the object or its template, the source and the release for each source as it is written."""
     if obj.is_a("argoproj.io", "Application", "ApplicationSet"):
-        for (application, _, source), release in zip(deployed_sources(obj), releases(obj, []), strict=True):
-            yield application, source, release
+        for application, _, source in deployed_sources(obj):
+            yield application, source, read_argo_release(obj, application, source)
     elif (spec := obj.node.get("spec")) is not None:
         if obj.is_a(FLUX, "Kustomization"):
             path, namespace = spec.text_at("path") or ".", spec.text_at("targetNamespace")
@@ -215,12 +230,6 @@ def _find_source_root(source: Node, path: str, file: Path, root: Path) -> Path:
         if isdir(folder / path) if is_artifact(source) else isfile(folder / path / CHART):  # noqa: PTH112, PTH113 - they raise no errors
             return folder
     return root
-
-
-# upstream: argoproj/argo-cd reposerver/repository/repository.go, since 2.0
-def list_override_files(folder: Path, application: str) -> list[Path]:
-    """Return the files that override the source of an Application. Argo CD Image Updater writes them."""
-    return list(filter(isfile, (folder / ".argocd-source.yaml", folder / f".argocd-source-{application}.yaml")))
 
 
 def resolve_values_file(path: str, release: Release, chart: str) -> str:

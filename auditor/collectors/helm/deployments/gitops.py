@@ -11,20 +11,13 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.applications_in_values import applications_in_document
 from auditor.analysis.kubernetes.applied.expansion import match_paths
+from auditor.analysis.kubernetes.applied.overrides import merge_overrides
 from auditor.analysis.kubernetes.applied.repositories import is_external
-from auditor.analysis.kubernetes.applied.sources import (
-    EXTERNAL_FILE,
-    AppliedSource,
-    list_override_files,
-    read_sources,
-    resolve_values_file,
-)
+from auditor.analysis.kubernetes.applied.sources import EXTERNAL_FILE, AppliedSource, read_sources, resolve_values_file
 from auditor.analysis.kubernetes.applied.written import WrittenDeliveries, name_document
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.generators import fill
-from auditor.analysis.kubernetes.names import nodes
-from auditor.analysis.kubernetes.objects import Object, objects
-from auditor.analysis.kubernetes.releases import Layer
+from auditor.analysis.kubernetes.objects import objects
 from auditor.analysis.vocabulary.stages import (
     names_production,
 )
@@ -35,7 +28,7 @@ from auditor.collectors.helm.value_entries import INVALID, MAX_VALUES_SIZE, POST
 from auditor.model import installation
 from auditor.readers.text import files
 from auditor.readers.text.node_builder import build_node
-from auditor.readers.text.yaml import Node, TextError, decode, is_template, parse
+from auditor.readers.text.yaml import Node, TextError, decode, is_template
 
 
 def find_deliveries(data: bytes, path: Path, root: Path, checkouts: Checkouts) -> Iterator[Delivery]:
@@ -77,10 +70,9 @@ def _names_folder(source: AppliedSource, root: Path) -> bool:
 def _build_delivery(source: AppliedSource, root: Path, checkouts: Checkouts) -> Delivery:
     """Return a source with its values in the order of its tool: values files, inline values, parameters."""
     is_argocd = source.by.group == "argoproj.io"
-    layers, unread = source.release.layers, list[str]()
-    if is_argocd:
-        layers, unread = _apply_argocd_overrides(layers, source.folder, source.name)
-    listed = _list_values_files(source, layers, root, checkouts)
+    layers = source.release.layers
+    unread = [f"{UNREAD_VALUES}{source.unread_override.name}, which is unread"] if source.unread_override else []
+    listed = _list_values_files(source, root, checkouts)
     defaults = normpath(f"{source.path}/values.yaml")
     # The defaults come first anyway. At a later position, they override the files before them.
     values: list[installation.Layer] = [*(listed[1:] if listed[:1] == [defaults] else listed), *unread]
@@ -119,15 +111,16 @@ def _build_delivery(source: AppliedSource, root: Path, checkouts: Checkouts) -> 
     )
 
 
-def _list_values_files(source: AppliedSource, layers: list[Layer], root: Path, checkouts: Checkouts) -> list[str]:
+def _list_values_files(source: AppliedSource, root: Path, checkouts: Checkouts) -> list[str]:
     """Return the values files of a source, relative to the repository of its chart."""
     names: list[str] = []
-    for written in (fill(node.text, source.parameters) for kind, node in layers if kind == "inside"):
-        name = checkouts.resolve_values_file(resolve_values_file(written, source.release, source.path), source, root)
+    for written in source.values_files:
+        name = checkouts.resolve_values_file(written, source, root)
         is_glob = glob.has_magic(name) and not EXTERNAL_FILE.match(name)
         matches = glob.glob(name, root_dir=source.repository, recursive=True) if is_glob else []  # noqa: PTH207 - it keeps `..`
         names += sorted(matches) or [name]
-    if not _ignores_missing_values(source.by):
+    paths = ("helm", "ignoreMissingValueFiles"), ("chart", "spec", "ignoreMissingValuesFiles")
+    if all(source.node.text_at(*path) != "true" for path in paths):
         return names
     return [
         name
@@ -161,33 +154,16 @@ def decide_production(deliveries: list[Delivery], written: WrittenDeliveries) ->
     return [item if item.source is None else replace(item, production=decide(item.source)) for item in deliveries]
 
 
-def _apply_argocd_overrides(layers: list[Layer], chart: Path, name: str) -> tuple[list[Layer], list[str]]:
-    """Return the values of a release after applying the `.argocd-source*.yaml` files beside the chart, which the image
-    updater writes. If one of them cannot be read, also return the name of a missing values file."""
-    for file in list_override_files(chart, name):
-        try:
-            overrides = [document.get("helm") for document in parse(files.read(file, root=chart))[:1]]
-        except files.Unreadable, TextError:
-            return layers, [f"$values of {file.name}, which is unread"]
-        for kind, key in (("set", "parameters"), ("inside", "valueFiles")):
-            override = overrides[0].get(key) if overrides and overrides[0] is not None else None
-            if override is not None:
-                layers = [layer for layer in layers if layer[0] != kind] + [
-                    (kind, node) for node in override.children()
-                ]
-    return layers, []
-
-
 def find_override_settings(chart: Path) -> dict[str, str]:
     """Return the parameters in the `.argocd-source*.yaml` files of a chart whose Application is not in the repository.
     The file of an Application counts if it is the only one of production, or the only one and named like the chart."""
     prefix = ".argocd-source-"
     names = [path.stem.removeprefix(prefix) for path in chart.glob(f"{prefix}*.yaml")]
     chosen = names if names == [chart.name] else list(filter(names_production, names))
-    layers, _ = _apply_argocd_overrides([], chart, chosen[0] if len(chosen) == 1 else "")
-    parameters = (
-        build_node({**dict(node.pairs()), "forceString": None}, node) for kind, node in layers if kind == "set"
-    )
+    empty = Node(0, 0, "", "map", entries={})
+    source, _ = merge_overrides(empty, chart, chosen[0] if len(chosen) == 1 else "", chart)
+    written = source.children("helm", "parameters")
+    parameters = (build_node({**dict(node.pairs()), "forceString": None}, node) for node in written)
     return read_parameters(list(parameters))[1]
 
 
@@ -196,13 +172,4 @@ def find_digest_receivers(script: bytes) -> list[str]:
     text = script.decode(errors="replace").replace("\\\n", " ") if b"argocd" in script else ""
     return re.findall(
         r"""(?m)^[^#\n]*?argocd app set +["']?(?:[\w-]+/)?([\w.-]+)["']? [^#;&\n]*image\.digest=["']?\$""", text
-    )
-
-
-def _ignores_missing_values(obj: Object) -> bool:
-    """Return whether missing values files are ignored."""
-    return any(
-        key in {"ignoreMissingValueFiles", "ignoreMissingValuesFiles"} and value.text == "true"
-        for node in nodes(obj.node)
-        for key, value in node.pairs()
     )

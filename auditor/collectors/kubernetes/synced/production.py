@@ -56,7 +56,9 @@ class Production:
             for running in (each for each in same if each.deploys):
                 result: DeliveryResult = "production" if running in production else "other"
                 parents = [running.parent.id] if running.parent and not running.is_generated else []
-                for number, source in enumerate(read_sources(running.obj, root, root, flux), 1):
+                # The files of the checkout are no part of the record in the cluster.
+                sources = read_sources(running.obj, root, root, flux, read_override=lambda _file, _root: [])
+                for number, source in enumerate(sources, 1):
                     fact = describe_delivery(source, result, "running-cluster")
                     identity = running.id if number == 1 else f"{running.id} (source {number})"
                     yield identity, replace(fact, applied_by=parents, workloads=sorted(running.workloads))

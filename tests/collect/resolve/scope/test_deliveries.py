@@ -137,6 +137,8 @@ def test_what_is_not_delivered_to_production_says_nothing(tmp_path: Path, name: 
         ("-web", "helm: {valueFiles: [values-prod.yaml]}", {}),
         ("-web-prod", "helm: [", {"values": ["$values of .argocd-source-web-prod.yaml, which is unread", {"a": 1}]}),
         ("", "kustomize: {images: [a]}", {}),
+        ("", "helm: {valuesObject: {b: 2}, releaseName: web}", {"values": [{"b": 2}], "release": "web"}),
+        ("", "{path: other, helm: {values: null}}", {"values": None}),
     ],
 )
 def test_files_beside_a_chart_say_instead_how_argo_cd_deploys_it(
@@ -150,9 +152,8 @@ def test_files_beside_a_chart_say_instead_how_argo_cd_deploys_it(
         "set": {"image.tag": "v1"},
         "release": "web-prod",
         "namespace": "shop",
-        "digest_value": "",
     }
-    assert entries(tmp_path, **texts) == [{"path": "c"} | said | expected]
+    assert entries(tmp_path, **texts) == [{"path": "c"} | {key: it for key, it in (said | expected).items() if it}]
 
 
 def test_a_file_beside_a_chart_is_no_guess_where_something_delivers_the_chart(tmp_path: Path) -> None:

@@ -24,7 +24,6 @@ from auditor.collectors.kubernetes.manifests.delivery.applied_folders import (
 )
 from auditor.collectors.kubernetes.manifests.delivery.delivered_clusters import DeliveredClusters
 from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import (
-    UNREAD,
     applies_folder,
     find_external_folders,
     find_preview_kustomizations,
@@ -381,20 +380,14 @@ class DeliveredFolders(AppliedFolders):
         if delivery not in self._edits:
             document, context = delivery.by.document, self._build.context
             file = delivery.folder / "kustomization.yaml"
-            fields = read_edits(delivery, context)
-            edits = read_kustomization(file, document, [fields], context)
+            edits = read_kustomization(file, document, [read_edits(delivery)], context)
             steps = [step for folder in edits.components for step in self._build.component_steps(folder, file)]
             self._add_image_sources([Way(tuple(steps), delivery.folder)])
             steps += [(document, change) for change in edits.changes if not change.adds_objects]
-            unread_file = fields.get(UNREAD)
-            if unread_file is not None:
+            if (unread := delivery.unread_override) is not None:
                 reason = "it may set images, and it could not be read"
-                steps.append(
-                    (
-                        Document(unread_file.source, unread_file.text, b""),
-                        Change(reason, 0, WORKLOADS, only_images=True),
-                    )
-                )
+                override = Document(context.mention(unread).source, context.uri(unread), b"")
+                steps.append((override, Change(reason, 0, WORKLOADS, only_images=True)))
             if (plugin := delivery.plugin) is not None and not plugin.text_at("name"):
                 reason = f"{delivery.by.kind} `{delivery.by.name}` uses an Argo CD plugin without `name`, which may set images"
                 steps.append((document, Change(reason, plugin.line, WORKLOADS, only_images=True)))

@@ -6,12 +6,7 @@ from pathlib import Path
 
 from auditor.analysis.kubernetes.applied.flux_sources import FluxSources
 from auditor.analysis.kubernetes.applied.repositories import find_folder, is_external, repository_root
-from auditor.analysis.kubernetes.applied.sources import (
-    FLUX,
-    AppliedSource,
-    list_override_files,
-    read_sources,
-)
+from auditor.analysis.kubernetes.applied.sources import FLUX, AppliedSource, read_sources
 from auditor.analysis.kubernetes.generators import fill
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import nodes
@@ -20,10 +15,9 @@ from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.remotes import remote_name
-from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.node_builder import merge_values, with_source
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.node_builder import with_source
+from auditor.readers.text.yaml import Node, parse
 
 _ARGO_FIELDS = ("namePrefix", "nameSuffix", "namespace", "patches", "components", "replicas")
 _FLUX_FIELDS = {
@@ -33,8 +27,6 @@ _FLUX_FIELDS = {
     "targetNamespace": "namespace",
 }
 _PULL_REQUEST_LISTS = frozenset({"ListGithubPullRequests", "ListGitlabMergeRequests"})
-UNREAD = "lost"
-"""Key for a file of overrides that could not be read. It may set any image."""
 
 
 def find_preview_kustomizations(obj: Object) -> list[Object]:
@@ -53,8 +45,13 @@ def list_sources(objects: Sequence[Object], context: CollectContext, flux: FluxS
         own = context.place_of(context.root / obj.document.uri).root
         return (repository_root(url, obj, context) or own).absolute()
 
+    def read_override(file: Path, _root: Path) -> list[Node]:
+        document = context.document(file)
+        return [with_source(node, document.source) for node in parse(document.data)]
+
     for obj in objects:
-        yield from read_sources(obj, context.root.absolute() / obj.document.uri, partial(find_repository, obj), flux)
+        file = context.root.absolute() / obj.document.uri
+        yield from read_sources(obj, file, partial(find_repository, obj), flux, read_override=read_override)
 
 
 def has_known_folder(source: AppliedSource, context: CollectContext) -> bool:
@@ -87,33 +84,16 @@ def find_external_folders(objects: Sequence[Object], context: CollectContext) ->
 
 
 # upstream: fluxcd/pkg kustomize/kustomize_generator.go, since 1.0
-def read_edits(source: AppliedSource, context: CollectContext) -> Node:
+def read_edits(source: AppliedSource) -> Node:
     """Return the changes that Argo CD or Flux makes to the kustomization of a folder."""
     node = source.node
     if source.by.group == FLUX:
         return _mapping(node, {to: value for key, to in _FLUX_FIELDS.items() if (value := node.get(key)) is not None})
-    kustomize = _with_overrides(node.get("kustomize"), source.folder, source.name, context)
-    fields = {key: value for key in (*_ARGO_FIELDS, UNREAD) if (value := kustomize.get(key)) is not None}
+    kustomize = node.get("kustomize") or _mapping(node, {})
+    fields = {key: value for key in _ARGO_FIELDS if (value := kustomize.get(key)) is not None}
     if images := [_image_entry(image, fill(image.text, source.parameters)) for image in kustomize.children("images")]:
         fields["images"] = Node(node.line, node.column, node.pointer, "seq", items=images)
     return _mapping(node, fields)
-
-
-def _with_overrides(kustomize: Node | None, folder: Path, name: str, context: CollectContext) -> Node:
-    """Return the kustomize options of an Application, merged with the override files that Argo CD Image Updater
-    writes."""
-    options = kustomize or Node(0, 0, "", "map", entries={})
-    for file in list_override_files(folder, name):
-        try:
-            document = context.document(file)
-            overrides = [with_source(content, document.source).get("kustomize") for content in parse(document.data)[:1]]
-        except OSError, ValueError:
-            continue
-        except Unreadable, TextError:
-            unread_file = Node(0, 0, "", "str", context.uri(file), source=context.mention(file).source)
-            overrides = [_mapping(options, {UNREAD: unread_file})]
-        options = merge_values(options, overrides[0] if overrides else None) or options
-    return options
 
 
 # upstream: kubernetes-sigs/kustomize kustomize/commands/edit/set/setimage.go, since 5.0

@@ -6,15 +6,13 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.analysis.kubernetes.applied.sources import TRUE_WORDS, AppliedSource, list_override_files
+from auditor.analysis.kubernetes.applied.sources import TRUE_WORDS, AppliedSource
 from auditor.analysis.kubernetes.generators import EXPRESSION, fill
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes
 from auditor.collectors.kubernetes.patterns import globs
 from auditor.collectors.kubernetes.patterns.automata import Patterns, TooComplex
 from auditor.readers.text import files
-from auditor.readers.text.node_builder import merge_values
-from auditor.readers.text.yaml import TextError, parse
 
 type _Glob = tuple[Patterns, int]
 _SKIP = "+argocd:skip-file-rendering"
@@ -91,12 +89,6 @@ def read_selection(source: AppliedSource) -> FileSelection | None:
     if source.by.group != "argoproj.io" or source.plugin is not None:
         return None
     node, omission = source.node, _find_general_omission(source)
-    for file in list_override_files(source.folder, source.name):
-        try:
-            for override in parse(files.read(file, root=source.repository))[:1]:
-                node = (merge_values(node, override) if override.entries else None) or node
-        except files.Unreadable, TextError:
-            omission = omission or Omission(f"`{file.name}` could not be read", is_certain=False)
     recurse, include, exclude = (
         fill(node.text_at("directory", key), source.parameters) for key in ("recurse", "include", "exclude")
     )
@@ -109,9 +101,8 @@ def read_selection(source: AppliedSource) -> FileSelection | None:
 def _find_general_omission(source: AppliedSource) -> Omission | None:
     """Return why the options of a source do not show what its Application applies."""
     obj = source.by.node
-    spec = obj.get("spec", "template", "spec") or obj.get("spec") or obj
-    if spec.get("source") is source.node and list(spec.children("sources")):
-        return Omission("`sources` replaces `source`")
+    if source.unread_override is not None:
+        return Omission(f"`{source.unread_override.name}` could not be read", is_certain=False)
     patch = obj.text_at("spec", "templatePatch")
     if "directory" in patch or "sources" in patch.replace("resources", ""):
         return Omission("`templatePatch` can change `directory`", is_certain=False)
