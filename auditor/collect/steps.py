@@ -565,7 +565,7 @@ def _check_non_production_entries(context: CollectContext, gathered: EvidenceBui
 
 def _reconcile(context: CollectContext, gathered: EvidenceBuilder) -> None:
     """Keep only the `unaccounted` items that no control evaluates, and add their gaps. No other step depends on these."""
-    if gathered.facts["unaccounted"] or gathered.facts["job"]:
+    if gathered.facts["unaccounted"] or gathered.facts["job"] or gathered.facts["rollout"]:
         from auditor.collect.resolve.reconciliation import reconcile
 
         items, gaps = reconcile(gathered.facts, gathered.gaps, context.scope)

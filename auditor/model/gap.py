@@ -78,7 +78,9 @@ JOB_QUESTIONS = frozenset({"job.touches", "job.touches.namespace", "job.touches.
 """The kinds of gaps that can leave it unknown whether a job changes production."""
 _SEPARATE_FIELDS = frozenset(
     {
+        "admission_coverage.cluster",
         "admission_coverage.pattern",
+        "attestation_coverage.cluster",
         "attestation_coverage.pattern",
         "job.builds.pushes",
         "job.touches.command",

@@ -121,7 +121,7 @@ def deployed_sources(obj: Object) -> Iterator[tuple[Node, Node, Node]]:
     spec = application.get("spec") if application is not None else None
     if application is not None and spec is not None:
         # upstream: argoproj/argo-cd pkg/apis/application/v1alpha1/types.go, since 2.6
-        sources = [*items(spec, "sources")] or [spec.get("source")]
+        sources = tuple(items(spec, "sources")) or (spec.get("source"),)
         for source in filter(None, (*sources, spec.get("sourceHydrator", "drySource"))):
             yield application, spec, source
 

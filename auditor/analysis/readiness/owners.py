@@ -195,6 +195,8 @@ class ServiceOwners(Owners):
             else:
                 names = unite(self._rows, map(resource_id, item.workloads))
                 names |= unite(attribution.of_image, map(name_image, item.images))
+            if (delivery := self._evidence.delivery.get(item.delivery)) is not None and item.rule != "image":
+                names = set() if item.has_policies else names | self._known.get(delivery.chart, set())
             if names and not (item.job or item.chart):
                 self._rows[resource_id(identity)] = names
 

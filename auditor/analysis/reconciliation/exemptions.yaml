@@ -39,7 +39,7 @@ deliveries:
 
 # Fields of an Application of Argo CD.
 Application: [
-  apiVersion, kind, metadata, operation, spec.destination, spec.ignoreDifferences, spec.info, spec.project,
+  apiVersion, kind, metadata, spec.destination, spec.ignoreDifferences, spec.info, spec.project,
   spec.revisionHistoryLimit, spec.source.chart, spec.source.directory.exclude, spec.source.directory.include,
   spec.source.directory.recurse, spec.source.helm.ignoreMissingValueFiles, spec.source.helm.parameters,
   spec.source.helm.passCredentials, spec.source.helm.releaseName, spec.source.helm.skipCrds,
@@ -102,29 +102,6 @@ deploying_objects:
   - fluxcd.controlplane.io/ResourceSet
   - kappctrl.k14s.io/*
   - source.extensions.fluxcd.io/*
-
-# An object of another kind counts if it refers to one of `workload_kinds`, and has a key with one of `acting_words`.
-harmless_objects:
-  - "*.istio.io/*"
-  - "*cert-manager.io/*"
-  - "*external-secrets.io/*"
-  - "*keda.sh/*"
-  - "*networking.k8s.io/*"
-  - /*
-  - apps/*
-  - argoproj.io/Rollout
-  - autoscaling*/*
-  - batch/*
-  - flagger.app/*
-  - monitoring.*
-  - policy/*
-  - rbac.authorization.k8s.io/*
-
-# Kinds that run Pods, or control their rollout.
-workload_kinds: [Canary, DaemonSet, Deployment, Pod, ReplicaSet, Rollout, StatefulSet]
-
-# Parts of the keys with which an object can change a workload.
-acting_words: [chart, command, container, image, manifest, mutat, patch, script]
 
 # Rule 3: migrations
 

@@ -5,21 +5,31 @@ from functools import cache
 
 from auditor.analysis.reconciliation.exemptions import is_listed, list_words
 from auditor.analysis.reconciliation.texts import walk
+from auditor.readers.text.node_builder import build_node
 from auditor.readers.text.yaml import Node
 
-_SAME_AS = {"spec.sources": "spec.source", "spec.generators.matrix.generators": "spec.generators"}
+_SAME_AS = {"spec.generators.matrix.generators": "spec.generators"}
 _MAX_DEPTH = 12
 
 
-def list_delivery_fields(kind: str, node: Node) -> Iterator[tuple[str, Node]]:
-    """Yield the path and the value of each unlisted field of a delivery."""
+def read_applied(kind: str, node: Node, source: Node) -> Node:
+    """Return a delivery, or the template of an ApplicationSet, with only the source that it applies."""
+    if kind not in {"Application", "ApplicationSet"}:
+        return node
+    application = node.get("spec", "template") or node
+    spec = {**dict(application.pairs("spec")), "source": source, "sources": None}
+    return build_node({**dict(application.pairs()), "spec": spec}, application)
+
+
+def list_delivery_fields(kind: str, node: Node, applied: Node) -> Iterator[tuple[str, Node]]:
+    """Yield the path and the value of each unlisted field of a delivery. `applied`: the result of `read_applied`."""
     if kind != "ApplicationSet":
-        yield from _list_unlisted(kind, node)
+        yield from _list_unlisted(kind, applied)
         return
     template = node.get("spec", "template")
     for path, value in _list_unlisted(kind, node):
         if path == "spec.template":
-            yield from ((f"{path}.{inner}", each) for inner, each in _list_unlisted("Application", value))
+            yield from ((f"{path}.{inner}", each) for inner, each in _list_unlisted("Application", applied))
         elif not path.startswith("spec.generators.") or _can_select_source(value, path, template):
             yield path, value
 

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.reconciliation.exemptions import is_listed, list_words
+from auditor.analysis.reconciliation.exemptions import hash_content, is_listed
 from auditor.analysis.reconciliation.shapes.signatures import list_unknown_mutations
 from auditor.analysis.reconciliation.texts import hash_node, list_images, walk
 from auditor.model.facts.reconciliation import Unaccounted
@@ -15,6 +15,7 @@ from auditor.readers.text.yaml import Node
 type IsOwn = Callable[[str], bool]
 """Returns whether an image is first-party."""
 type Locate = Callable[[Node], At]
+_ROLLOUTS = frozenset({"argoproj.io/Rollout", "flagger.app/Canary"})
 
 
 def name_kind(node: Node) -> str:
@@ -24,6 +25,8 @@ def name_kind(node: Node) -> str:
 
 def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn) -> Iterator[Unaccounted]:
     """Yield the first-party images of an object, and the object itself if it changes workloads or a schema."""
+    from auditor.analysis.reconciliation.shapes import cluster_changes, known_shapes
+
     kind = name_kind(node)
     if is_listed("only_name_images", kind) or is_listed("deliveries", kind) or not node.text_at("apiVersion"):
         return
@@ -40,19 +43,16 @@ def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn)
         for field, target, at in () if images else list_unknown_mutations(node):  # an image has a question already
             yield replace(describe(at), rule="mutation", text=field, namespace=target, known=hash_node(at))
         return
+    # A Job or Pod is created anew in any case, and a Rollout or Canary can take its image from another object.
+    if kind in _ROLLOUTS or (images and kind.startswith("apps/")):
+        for part, at, known in known_shapes.list_unlisted_settings(node):
+            yield replace(describe(at), rule="setting", text=part, known=known)
+    for program, script, at in cluster_changes.list_client_commands(node):
+        yield replace(describe(at), rule="client", text=program, known=hash_content(script))
     if any(word in kind.lower() for word in ("migrat", "schema")) and not is_listed("other_schemas", kind):
         yield replace(describe(node), rule="migration", known=hash_node(node))
-    elif is_listed("deploying_objects", kind) or (not images and _changes_workload(kind, node)):
+    elif is_listed("deploying_objects", kind) or cluster_changes.may_change_workload(kind, node):
         yield replace(describe(node), known=hash_node(node))
-
-
-def _changes_workload(kind: str, root: Node) -> bool:
-    """Return whether an object of an unknown kind refers to a workload, and has a field that may change it."""
-    if is_listed("harmless_objects", kind):
-        return False
-    nodes = list(walk(root))[1:]
-    has_target = any(node.text_at("kind") in list_words("workload_kinds") for _, node in nodes)
-    return has_target and any(word in key.lower() for key, _ in nodes for word in list_words("acting_words"))
 
 
 def identify_items(prefix: str, items: Iterable[Unaccounted]) -> Iterator[tuple[str, Unaccounted]]:

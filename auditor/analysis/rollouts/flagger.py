@@ -13,6 +13,7 @@ from auditor.analysis.rollouts.measurements import (
 )
 from auditor.analysis.rollouts.metrics import find_placeholder
 from auditor.analysis.rollouts.queries import result_range
+from auditor.analysis.rollouts.query_shapes import find_unlisted_query
 from auditor.analysis.rollouts.refusals import CANARY_RULES
 from auditor.analysis.rollouts.scaling import ScalingIndex
 from auditor.analysis.rollouts.templates import METRIC_TEMPLATE, Templates
@@ -161,9 +162,11 @@ def _build_metric(node: Node, item: Item, settings: Node | None) -> Metric:
         "template" if find_node(node, "templateRef") is not None else "query" if node.text_at("query") else "built-in"
     )
     query = settings.text_at("query") if settings is not None else ""
+    provider = text_of(settings, "provider", "type") or "prometheus"
     return Metric(
         name=name,
         provider=source,
+        unlisted=find_unlisted_query(provider, [query]) if query else UNSET,
         harmless=_why_never_fails(node, name, query),
         placeholder=find_placeholder(settings, {}),
         namespaces=find_namespaces(query),
@@ -231,4 +234,10 @@ def _build_webhook(node: Node, item: Item) -> Metric:
     harmless = (
         ["the load tester runs the command in the background and ignores its result"] if runs_in_background else []
     )
-    return Metric(name=node.text_at("name") or "(unnamed)", provider="webhook", harmless=harmless, at=item.at(node))
+    return Metric(
+        name=node.text_at("name") or "(unnamed)",
+        provider="webhook",
+        harmless=harmless,
+        unlisted="provider",
+        at=item.at(node),
+    )

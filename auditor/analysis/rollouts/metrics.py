@@ -10,6 +10,7 @@ from auditor.analysis.rollouts import find_node
 from auditor.analysis.rollouts.constant_conditions import constant_value
 from auditor.analysis.rollouts.measurements import find_error_limit, find_namespaces, find_other_environments
 from auditor.analysis.rollouts.queries import result_range
+from auditor.analysis.rollouts.query_shapes import find_unlisted_query
 from auditor.analysis.rollouts.values import Defects, parse_duration
 from auditor.evidence.placeholders import find_in_value
 from auditor.model.facts.rollouts import Metric
@@ -92,6 +93,8 @@ def build_metric(
         else None
     )
     query = fill_arguments(node.text_at("provider", "prometheus", "query"), arguments)
+    settings = find_node(node, "provider", provider) or node
+    queries = [settings.text_at("query"), *(each.text for _, each in settings.pairs("queries"))]
     result = Metric(
         name=name,
         provider=provider,
@@ -102,6 +105,7 @@ def build_metric(
         namespaces=find_namespaces(query),
         other_environments=find_other_environments(query),
         error_limit=find_error_limit(query, lambda value: _is_successful(node, arguments, value)),
+        unlisted=find_unlisted_query(provider, [fill_arguments(each, arguments) for each in queries]),
         at=defects.item.at(node),
     )
     return result, duration

@@ -67,6 +67,8 @@ def read_arguments(node: Node | None) -> dict[str, str | None]:
 
 
 def _read_value(node: Node) -> str | None:
+    if node.text_at("valueFrom", "podTemplateHashValue") == "Stable":
+        return "stable"  # it stands for the hash, so that a query shows which Pods it selects
     value = find_node(node, "value")
     return value.text if value is not None and value.kind == "scalar" else None
 

@@ -24,7 +24,9 @@ def list_items(
     def is_own(image: str) -> bool:
         return matches_images(context.scope.production.images, image) or bool(is_first_party(image, owner))
 
-    items = (item for obj, at in located for item in list_object_items(obj.node, obj.namespace, at, is_own))
+    items = [item for obj, at in located for item in list_object_items(obj.node, obj.namespace, at, is_own)]
+    if all(item.rule != "image" for item in items):  # the hooks of third-party software manage that software
+        items = [item for item in items if item.rule not in ("client", "setting")]
     around = read_surroundings([(obj.kind, obj.name, obj.node) for obj, _ in located], is_own, context)
     commands = (item for obj, at in located for item in list_container_items(obj.node, obj.namespace, at, around))
     return list(identify_items(id_prefix(chart), (replace(item, chart=chart) for item in (*items, *commands))))

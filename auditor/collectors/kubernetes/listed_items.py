@@ -13,10 +13,13 @@ from auditor.analysis.kubernetes.generators import fill
 from auditor.analysis.kubernetes.hooks import is_skipped
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.reconciliation.containers import list_container_items, read_surroundings
-from auditor.analysis.reconciliation.fields import list_delivery_fields, list_kustomization_fields
-from auditor.analysis.reconciliation.objects import IsOwn, identify_items, list_object_items
-from auditor.analysis.reconciliation.texts import hash_node, list_images
+from auditor.analysis.reconciliation.exemptions import is_listed
+from auditor.analysis.reconciliation.fields import list_delivery_fields, list_kustomization_fields, read_applied
+from auditor.analysis.reconciliation.objects import IsOwn, identify_items, list_object_items, name_kind
+from auditor.analysis.reconciliation.shapes.known_shapes import list_unlisted_settings
+from auditor.analysis.reconciliation.texts import hash_node, list_images, walk
 from auditor.analysis.scope.declared import matches_any
+from auditor.collectors.kubernetes.manifests.clusters import is_policy
 from auditor.collectors.kubernetes.manifests.delivery.variable_generators import generated_objects
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.kubernetes import Workload
@@ -42,6 +45,7 @@ class ListedItems:
         context: CollectContext,
     ) -> None:
         self._manifests, self._deliveries, self._is_own, self._context = manifests, deliveries, is_own, context
+        self._policy_files = {obj.document.uri for obj in manifests.objects if is_policy(obj)}
         self._own = {
             identity: fact
             for identity, fact in workloads.items()
@@ -71,10 +75,20 @@ class ListedItems:
             ):
                 if item.rule == "migration" and self._is_never_applied(obj):
                     continue
+                is_near = not obj.namespace or is_listed("deploying_objects", name_kind(obj.node))
                 if item.rule == "mutation":  # it has the namespace of the Pods, and not that of the policy
                     yield from [item] if not item.namespace or self._is_production(item.namespace) else []
-                elif is_inside or item.rule == "object" or (item.rule == "image" and obj.kind.endswith("Policy")):
+                elif (
+                    is_inside
+                    or (item.rule == "object" and (is_near or self._names_production(obj)))
+                    or (item.rule == "image" and obj.kind.endswith("Policy"))
+                ):
                     yield replace(item, workloads=self._list_neighbors(obj) if item.rule != "image" else [])
+
+    def _names_production(self, obj: Object) -> bool:
+        return any(
+            self._is_production(node.text) for key, node in walk(obj.node) if "namespace" in key.lower() and node.text
+        )
 
     def _is_never_applied(self, obj: Object) -> bool:
         """Return whether Argo CD skips an object because of its annotations, which Flux ignores."""
@@ -161,10 +175,13 @@ class ListedItems:
         item = Unaccounted(
             at=obj.at(), rule="field", kind=obj.kind, name=obj.name, namespace=source.namespace, delivery=delivery.id
         )
-        for field, node in list_delivery_fields(obj.kind, obj.node):
-            if not field.endswith("source.plugin") or source.plugin is not None:  # otherwise another source has it
-                workloads = self._list_in_files(files)
-                yield replace(item, at=obj.at(node), text=field, known=hash_node(node), workloads=workloads)
+        applied = read_applied(obj.kind, obj.node, source.node)
+        affecting = replace(item, workloads=self._list_in_files(files), has_policies=bool(files & self._policy_files))
+        for field, node in list_delivery_fields(obj.kind, obj.node, applied):
+            yield replace(affecting, at=obj.at(node), text=field, known=hash_node(node))
+        for root in (applied, *([obj.node] if obj.kind == "ApplicationSet" else [])):
+            for part, node, known in list_unlisted_settings(root, lambda text: fill(text, source.parameters)):
+                yield replace(affecting, at=obj.at(node), rule="setting", text=part, known=known)
         values = (source.repository / name for name in source.values_files if not EXTERNAL_FILE.match(name))
         # The output of a chart in a Git repository is searched instead of its values files.
         for root in (source.node, *(node for path in values if not source.path for node in self._read_file(path))):

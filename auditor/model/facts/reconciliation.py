@@ -6,7 +6,10 @@ from auditor.model.record import Fact
 
 ProofRule = Literal["checkout", "variable", "deletion", "package_command", "mutation"]
 """The rules for `shapes/signatures.yaml`."""
-ItemRule = Literal["image", "digest", "field", "object", "migration", "image_command"] | ProofRule
+ItemRule = (
+    Literal["image", "digest", "field", "object", "migration", "image_command", "setting", "client", "query"]
+    | ProofRule
+)
 QUESTION = "#unaccounted/"
 """Part of the ID of each question about an item."""
 
@@ -26,7 +29,8 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     `image_command`: a command of the release that may change the digest of its image; `checkout`: other code than the
     commit of the run in a build; `variable`: an unknown variable of cosign; `deletion`: a step that deletes from the
     package of a signed image; `package_command`: an unknown command that can do so; `mutation`: a field that a policy
-    sets in Pods."""
+    sets in Pods; `setting`: a value that is not known to be safe; `client`: a command in a container that may change
+    workloads; `query`: an analysis that may not measure the new release."""
     kind: str
     """Kind of the object that contains it, or `kustomization`, `job` or `file`."""
     name: str
@@ -44,6 +48,8 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     """For a migration: whether a lifecycle hook of the container runs it."""
     command: str = ""
     """For a migration in a container or entry point: the outline of the first command that is not recognized."""
+    has_policies: bool = False
+    """For a delivery: whether it applies admission policies."""
     namespace: str = ""
     """Namespace of the object, or the destination of the delivery. Empty if there is none."""
     delivery: str = ""

@@ -7,6 +7,8 @@ from msgspec import UNSET, UnsetType
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
+UnlistedQuery = Literal["provider", "syntax", "other_pods"]
+
 
 class Step(Record, frozen=True, kw_only=True):
     """A step of a canary rollout."""
@@ -85,6 +87,9 @@ class Metric(Record, frozen=True, kw_only=True):
     error_limit: int | UnsetType = UNSET
     """Highest percentage of responses with a status 5xx with which a measurement succeeds, rounded up. Missing if the
     metric is not recognized as an error rate or a success rate."""
+    unlisted: UnlistedQuery | UnsetType = UNSET
+    """Why it may not measure the new release: its `provider` has no known queries, the `syntax` of its query is unknown,
+    or it selects only `other_pods`. Missing if its shape is known."""
     at: At
 
 

@@ -184,6 +184,58 @@ def test_an_unlisted_command_or_setting_gives_a_service_with_migrations_one_ques
     assert (mark(report, "migrations"), len(questions(report))) == (expected, expected == "unknown")
 
 
+PROMETHEUS = "{prometheus: {address: 'http://prometheus', query: 'errors{revision=\"{{args.hash}}\"}'}}"
+DIGESTS, ROLLOUTS = ["digests"], ["rollouts"]
+
+
+def canary(version="Latest", providers=(PROMETHEUS,), settings=""):
+    arguments = f"[{{name: hash, valueFrom: {{podTemplateHashValue: {version}}}}}]"
+    analysis = f"{{analysis: {{templates: [{{templateName: shop}}], args: {arguments}}}}}"
+    pod = f"{{metadata: {{labels: {{app: shop}}}}, spec: {{containers: [{{name: shop, image: '{PINNED}'}}]}}}}"
+    strategy = f"{{canary: {{steps: [{{setWeight: 10}}, {{pause: {{duration: 5m}}}}, {analysis}], {settings}}}}}"
+    spec = f"{{replicas: 10, selector: {{matchLabels: {{app: shop}}}}, template: {pod}, strategy: {strategy}}}"
+    metrics = (f"{{name: m{n}, successCondition: 'result[0] < 1', provider: {it}}}" for n, it in enumerate(providers))
+    template = f"{{args: [{{name: hash}}], metrics: [{', '.join(metrics)}]}}"
+    return {
+        "app/shop.yaml": manifest("argoproj.io/v1alpha1/Rollout", spec),
+        "app/analysis.yaml": manifest("argoproj.io/v1alpha1/AnalysisTemplate", template),
+    }
+
+
+def synced(fields):
+    return {"argocd/shop.yaml": application().replace("spec: {", f"spec: {{{fields}, ")}
+
+
+def list_asked_marks(report):
+    """Return the prerequisites whose results depend on the only question about an item."""
+    families = {report.results[index].control.partition(".")[0] for each in questions(report) for index in each.results}
+    assert len(questions(report)) == bool(families)
+    assert all(mark(report, name) == "unknown" for name in families & {"digests", "rollouts"})
+    return sorted(families)
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        ({}, []),
+        (canary("Stable"), ROLLOUTS),
+        (canary(providers=["{newRelic: {query: a}}"]), ROLLOUTS),
+        (canary(providers=["{newRelic: {query: a}}", PROMETHEUS]), []),
+        (synced("syncPolicy: {syncOptions: [Force=true]}"), ROLLOUTS),
+        (synced("ignoreDifferences: [{kind: Rollout, jsonPointers: [/spec/template]}]"), DIGESTS + ROLLOUTS),
+        ({"app/.argocd-source.yaml": "directory: {jsonnet: {libs: [a]}}"}, DIGESTS + ROLLOUTS),
+        (other("v1/Pod", "{containers: [{name: a, image: 'a/b:1', command: [kubectl, edit]}]}"), DIGESTS + ROLLOUTS),
+    ],
+)
+def test_an_unlisted_shape_gives_one_question_for_the_marks_that_it_can_affect(tmp_path, files, expected):
+    asked = list_asked_marks(audit(tmp_path, canary() | files))
+    assert [name for name in asked if name in DIGESTS + ROLLOUTS] == expected
+
+
+def test_a_sync_option_gives_no_question_without_a_rollout(tmp_path):
+    assert not questions(audit(tmp_path, synced("syncPolicy: {syncOptions: [Force=true]}")))
+
+
 def release(build="true", deploy="true", tools=""):
     workflow = f"""
 on: {{push: {{branches: [main]}}}}

@@ -25,6 +25,9 @@ def list_used_keys(path):
         code = "".join(module.read_text(encoding="utf-8") for module in PACKAGE.rglob("reconciliation/*.py"))
         used |= set(re.findall(r'\b(?:list_words|is_listed)\("(\w+)"', code))
         used |= {kind.rpartition("/")[2] for kind in yaml.safe_load(path.read_text(encoding="utf-8"))["deliveries"]}
+    if path.parent.name == "shapes":  # `known_shapes` loads these files, and other modules read lists from it
+        code = "".join(module.read_text(encoding="utf-8") for module in path.parent.glob("*.py"))
+        used |= set(re.findall(rf'\b{path.stem.upper()}\.words\("(\w+)"\)', code))
     return used
 
 

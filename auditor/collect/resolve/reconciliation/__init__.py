@@ -26,10 +26,17 @@ def reconcile(
     for name, item in list_proof_items(facts["job"]):
         found[name] = item
         added += list_gaps(name, item, facts)
-    if facts["unaccounted"]:
-        accounts = Accounts(facts, gaps, scope)
-        for name, item in facts["unaccounted"].items():
-            if not accounts.covers(item):
-                found[name] = item
-                added += list_gaps(name, item, facts, accounts.find_cause(item))
+    if not (facts["unaccounted"] or facts["rollout"]):
+        return found, added
+    from auditor.collect.resolve.reconciliation.shapes import Shapes
+
+    accounts, shapes = Accounts(facts, gaps, scope), Shapes(facts, scope)
+    asked = list(shapes.list_queries())
+    for name, item in facts["unaccounted"].items():
+        if item.rule in ("setting", "client"):
+            asked.append((name, item, shapes.list_gaps(name, item)))
+        elif not accounts.covers(item):
+            asked.append((name, item, list(list_gaps(name, item, facts, accounts.find_cause(item)))))
+    found |= {name: item for name, item, own in asked if own}
+    added += [gap for _, _, own in asked for gap in own]
     return found, added

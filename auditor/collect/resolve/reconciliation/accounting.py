@@ -58,7 +58,7 @@ class Accounts:
                 return True
             has_chart = bool(list_charts(item, self._facts))
             if item.rule == "field":
-                return not (has_chart or item.workloads)
+                return not (has_chart or item.workloads or item.has_policies)
             if has_chart:  # its output has items of its own, without the values that it does not use
                 return True
         if item.rule == "image":

@@ -1,6 +1,6 @@
 """Give each item that no control evaluates one question, and a gap for each prerequisite that it can affect."""
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, get_args
 
 from msgspec.structs import replace
@@ -29,13 +29,25 @@ def list_gaps(
         return
     ask = _ask_about_job if item.job else _ask_about_object
     reason, answers = ask_about_proof(item) if item.rule in get_args(ProofRule) else ask(item)
-    topic = Topic(id=_name_question(identity, item), known=_describe(item), answers=answers)
-    for kind, path in _list_affected(identity, item, facts):
-        gap = gap_at(item.at, kind, path, reason, "reconciliation.unaccounted", hint=answers[0].text, topic=topic)
-        yield replace(gap, in_cluster="unread") if READ_CLUSTER in answers else gap
+    yield from build_gaps(item, reason, answers, _list_affected(identity, item, facts))
 
 
-def _name_question(identity: str, item: Unaccounted) -> str:
+def build_gaps(
+    item: Unaccounted, reason: str, answers: tuple[Answer, ...], affected: Iterable[tuple[str, str]]
+) -> list[Gap]:
+    """Return a gap with the question of an item for each kind and path."""
+    topic = Topic(id=_name_question(item), known=_describe(item), answers=answers)
+    gap = gap_at(item.at, "", "", reason, "reconciliation.unaccounted", hint=answers[0].text, topic=topic)
+    gap = replace(gap, in_cluster="unread") if READ_CLUSTER in answers else gap
+    return [replace(gap, kind=kind, path=path) for kind, path in affected]
+
+
+def list_admission(identity: str, facts: Mapping[str, Mapping[str, Any]]) -> list[tuple[str, str]]:
+    """Return the kinds and paths of the gaps for an item that can change which policies apply to a service."""
+    return [(f"{kind}.cluster", identity) for kind in ("admission_coverage", "attestation_coverage") if facts[kind]]
+
+
+def _name_question(item: Unaccounted) -> str:
     """Return the ID of the question. It is the same for each namespace, delivery and set of values with this cause."""
     subject = split(item.text)[0] if item.rule == "image" else item.text.partition(" ")[0] if item.job else item.text
     owner = resource_id(item.job or item.chart).replace("#", "/")
@@ -55,6 +67,8 @@ def _list_affected(
 ) -> Iterator[tuple[str, str]]:
     """Yield the kind and the path of each gap."""
     charts = list_charts(item, facts)
+    if item.rule == "field" and item.delivery:
+        yield from list_admission(identity, facts)
     if item.rule in get_args(ProofRule):
         yield from list_affected_proofs(identity, item, facts)
     elif item.rule == "image_command":
