@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 
 from msgspec.structs import replace
 
-from auditor.analysis.reconciliation.exemptions import hash_content, is_listed
+from auditor.analysis.reconciliation.exemptions import hash_content, is_listed, list_words
 from auditor.analysis.reconciliation.shapes.signatures import list_unknown_mutations
 from auditor.analysis.reconciliation.texts import hash_node, list_images, walk
 from auditor.model.facts.reconciliation import Unaccounted

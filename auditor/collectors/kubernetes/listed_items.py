@@ -26,7 +26,7 @@ from auditor.model.facts.kubernetes import Workload
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
-from auditor.readers.text.node_builder import with_source
+from auditor.readers.text.node_builder import build_node, parse_embedded, with_source
 from auditor.readers.text.yaml import Node, TextError, parse
 
 if TYPE_CHECKING:
@@ -56,6 +56,7 @@ class ListedItems:
         """Yield the items with their IDs, including those that a control will evaluate."""
         items = [*self._list_in_objects(), *self._list_in_containers(), *self._list_in_kustomizations()]
         if self._deliveries is not None:
+            items += self._list_in_argo_settings(self._deliveries)
             for delivery in self._deliveries.list_production():
                 if delivery.decision.rule.result == "production":
                     items += self._list_in_delivery(delivery, self._deliveries.list_files(delivery))
@@ -89,6 +90,20 @@ class ListedItems:
         return any(
             self._is_production(node.text) for key, node in walk(obj.node) if "namespace" in key.lower() and node.text
         )
+
+    def _list_in_argo_settings(self, deliveries: Deliveries) -> Iterator[Unaccounted]:
+        """Yield the unlisted settings of Argo CD, in its ConfigMap or in the values of its chart."""
+        found = [(obj, obj.node.get("data")) for obj in self._manifests.objects if obj.name == "argocd-cm"]
+        for source in (each.source for each in deliveries.list_production()):
+            if source.release.chart.rpartition("/")[2] == "argo-cd":
+                from auditor.collectors.kubernetes.manifests.chart_values import Layers
+
+                values = Layers(self._manifests, self._context).merge_values(source.release.layers, source.by)
+                found.append((source.by, values.node.get("configs", "cm")))
+        for obj, data in found:
+            settings = {key: _parse_setting(key, node, obj) for key, node in (data.pairs() if data else ())}
+            for part, node, known in list_unlisted_settings(build_node({"argocd-cm": settings}, obj.node)):
+                yield Unaccounted(at=obj.at(node), rule="setting", kind=obj.kind, name=obj.name, text=part, known=known)
 
     def _is_never_applied(self, obj: Object) -> bool:
         """Return whether Argo CD skips an object because of its annotations, which Flux ignores."""
@@ -188,3 +203,11 @@ class ListedItems:
             for written, node in list_images(root):
                 if self._is_own(image := fill(written, source.parameters)):
                     yield replace(item, at=obj.at(node), rule="image", text=image, is_setting=True)
+
+
+def _parse_setting(key: str, node: Node, obj: Object) -> Node | list[Node]:
+    """Return the YAML in a setting of Argo CD for resources, or else the setting as it is."""
+    try:
+        return parse_embedded(node, obj.document) if key.startswith("resource.") and node.text else node
+    except TextError:
+        return node

@@ -236,6 +236,15 @@ def test_a_sync_option_gives_no_question_without_a_rollout(tmp_path):
     assert not questions(audit(tmp_path, synced("syncPolicy: {syncOptions: [Force=true]}")))
 
 
+@pytest.mark.parametrize(("kind", "count"), [("Lease", 0), ("Rollout", 1)])
+def test_argo_cd_may_exclude_only_listed_kinds(tmp_path, kind, count):
+    settings = f"{{url: 'https://argo', resource.exclusions: '[{{apiGroups: [a], kinds: [{kind}]}}]'}}"
+    source = f"{{repoURL: 'https://charts', chart: argo-cd, targetRevision: 9.0.0, helm: {{valuesObject: {{configs: {{cm: {settings}}}}}}}}}"
+    text = manifest("argoproj.io/v1alpha1/Application", f"{{source: {source}}}", "argocd").replace("shop", "argo-cd")
+    report = audit(tmp_path, {"argocd/argo.yaml": text})
+    assert (len(questions(report)), mark(report, "digests")) == (count, "unknown" if count else "pass")
+
+
 def release(build="true", deploy="true", tools=""):
     workflow = f"""
 on: {{push: {{branches: [main]}}}}

@@ -63,7 +63,8 @@ class Shapes:
         lists = CLOSED.get(item.text)
         paths = [join_id(name, "unaccounted") for name in list_charts(item, self._facts) if name in self._charts]
         kinds = ("chart.given_digest", "chart.objects") if paths else ("workload.containers", "workload.rolled_out")
-        paths = paths or ([identity] if item.workloads else [])
+        is_general = item.text == "argocd-cm" and bool(self._charts or self._facts["workload"])
+        paths = paths or ([identity] if item.workloads or is_general else [])
         if lists is not ROLLOUTS:
             yield from ((kinds[0], path) for path in paths)
         if any(item.kind not in {"Canary", "Rollout"} or each.name == item.name for each in self._rollouts.values()):
