@@ -49,6 +49,8 @@ def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn)
             yield replace(describe(at), rule="setting", text=part, known=known)
     for program, script, at in cluster_changes.list_client_commands(node):
         yield replace(describe(at), rule="client", text=program, known=hash_content(script))
+    for backend, at in cluster_changes.list_backends(kind, node):
+        yield replace(describe(at), rule="bypass", text=backend, known=hash_node(node))
     if any(word in kind.lower() for word in ("migrat", "schema")) and not is_listed("other_schemas", kind):
         yield replace(describe(node), rule="migration", known=hash_node(node))
     elif is_listed("deploying_objects", kind) or cluster_changes.may_change_workload(kind, node):

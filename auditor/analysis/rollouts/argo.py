@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.reconciliation.texts import walk
 from auditor.analysis.rollouts import Item, find_node
 from auditor.analysis.rollouts.refusals import ROLLOUT_RULES
 from auditor.analysis.rollouts.scaling import ScalingIndex
@@ -19,7 +20,7 @@ from auditor.analysis.rollouts.templates import (
 )
 from auditor.analysis.rollouts.values import MAX_NUMBER, Defects, find_version_errors, mappings
 from auditor.model.facts.rollouts import Analysis, Rollout, Step
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 _CANNOT_STOP = "The analysis cannot stop the rollout"
 
@@ -48,7 +49,7 @@ def build_rollout(item: Item, templates: Templates, scaling: ScalingIndex) -> tu
         analyses = dict(_canary_analyses(item, canary, canary_steps, templates))
     elif blue_green is not None:
         analyses = dict(_blue_green_analyses(item, blue_green, templates))
-    reference = find_node(spec, "workloadRef")
+    reference, routing = find_node(spec, "workloadRef"), find_node(canary, "trafficRouting")
     fact = Rollout(
         at=item.at(spec.get("strategy") or spec if spec is not None else item.node),
         engine="argo",
@@ -65,6 +66,8 @@ def build_rollout(item: Item, templates: Templates, scaling: ScalingIndex) -> tu
         exposure=exposure,
         defects=defects.remarks,
         analyses=list(analyses),
+        canary_service=text_of(canary, "canaryService") or UNSET,
+        routes=sorted({node.text for _, node in walk(routing) if node.text}) if routing else UNSET,
     )
     return fact, analyses
 

@@ -65,6 +65,7 @@ def build_canary(item: Item, templates: Templates, scaling: ScalingIndex) -> tup
         exposure=weights[0] if weights else 100,
         defects=defects.remarks,
         analyses=list(analyses),
+        canary_service=f"{text_of(spec, 'service', 'name') or text_of(target, 'name')}-canary" if weights else UNSET,
     )
     return fact, analyses
 

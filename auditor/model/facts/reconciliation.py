@@ -7,7 +7,7 @@ from auditor.model.record import Fact
 ProofRule = Literal["checkout", "variable", "deletion", "package_command", "mutation"]
 """The rules for `shapes/signatures.yaml`."""
 ItemRule = (
-    Literal["image", "digest", "field", "object", "migration", "image_command", "setting", "client", "query"]
+    Literal["image", "digest", "field", "object", "migration", "image_command", "setting", "client", "bypass", "query"]
     | ProofRule
 )
 QUESTION = "#unaccounted/"
@@ -30,7 +30,8 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     commit of the run in a build; `variable`: an unknown variable of cosign; `deletion`: a step that deletes from the
     package of a signed image; `package_command`: an unknown command that can do so; `mutation`: a field that a policy
     sets in Pods; `setting`: a value that is not known to be safe; `client`: a command in a container that may change
-    workloads; `query`: an analysis that may not measure the new release."""
+    workloads; `bypass`: a route or job that uses the Service or Deployment of a rollout directly; `query`: an analysis
+    that may not measure the new release."""
     kind: str
     """Kind of the object that contains it, or `kustomization`, `job` or `file`."""
     name: str

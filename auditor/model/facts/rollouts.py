@@ -62,6 +62,10 @@ class Rollout(Fact, frozen=True, kw_only=True):
     """Reasons why the controller rejects the object, or does not apply it as written."""
     analyses: list[str]
     """IDs of its `analysis` facts."""
+    canary_service: str | UnsetType = UNSET
+    """Name of the Service that has only the new Pods. Missing if there is none."""
+    routes: list[str] | UnsetType = UNSET
+    """Names of the routes in `trafficRouting`. Missing if there are none."""
 
 
 class Metric(Record, frozen=True, kw_only=True):

@@ -245,6 +245,20 @@ def test_argo_cd_may_exclude_only_listed_kinds(tmp_path, kind, count):
     assert (len(questions(report)), mark(report, "digests")) == (count, "unknown" if count else "pass")
 
 
+@pytest.mark.parametrize(("controlled", "expected"), [("shop", []), ("other", ROLLOUTS)])
+def test_only_the_route_of_a_rollout_may_name_its_canary_service(tmp_path, controlled, expected):
+    settings = f"canaryService: new, stableService: old, trafficRouting: {{nginx: {{stableIngress: {controlled}}}}}"
+    route = other("networking.k8s.io/v1/Ingress", "{defaultBackend: {service: {name: new}}}")
+    assert list_asked_marks(audit(tmp_path, canary(settings=settings) | route)) == expected
+
+
+@pytest.mark.parametrize(("replicas", "count"), [(0, 0), (10, 1)])
+def test_a_job_may_not_start_the_pods_of_the_deployment_in_a_workload_reference(tmp_path, replicas, count):
+    spec = "{workloadRef: {apiVersion: apps/v1, kind: Deployment, name: shop, scaleDown: onsuccess}}"
+    files = release(deploy=f"kubectl scale deployment/shop -n prod --replicas={replicas}")
+    assert len(questions(audit(tmp_path, files | other("argoproj.io/v1alpha1/Rollout", spec)))) == count
+
+
 def release(build="true", deploy="true", tools=""):
     workflow = f"""
 on: {{push: {{branches: [main]}}}}

@@ -1,4 +1,4 @@
-"""Find the objects that can change other workloads."""
+"""Find the objects that can change other workloads, and the routes that can bypass the weights of a rollout."""
 
 import re
 from collections.abc import Iterator
@@ -6,13 +6,14 @@ from fnmatch import fnmatchcase
 
 from auditor.analysis.kubernetes.container_migrations import evaluate_in_image, read_script
 from auditor.analysis.kubernetes.pods import list_containers
-from auditor.analysis.reconciliation.shapes.known_shapes import DIGESTS
+from auditor.analysis.reconciliation.shapes.known_shapes import DIGESTS, ROLLOUTS
 from auditor.analysis.reconciliation.texts import walk
 from auditor.readers.text.yaml import Node
 
 _CLIENTS, _COMMANDS = DIGESTS.words("cluster_clients"), "|".join(sorted(DIGESTS.words("client_commands")))
 _HARMLESS_OBJECTS, _HARMLESS_KEYS = DIGESTS.words("harmless_objects"), DIGESTS.words("harmless_keys")
 _WORKLOADS = DIGESTS.words("workload_kinds")
+_ROUTES = ROLLOUTS.words("routes")
 _OPTION = re.compile(r"(?:-n|--namespace|--context|--kubeconfig) \S+ ?|(?<!\S)-\S+ ?")
 
 
@@ -34,3 +35,10 @@ def may_change_workload(kind: str, root: Node) -> bool:
         return False
     selects = root.get("spec", "selector") is not None and root.get("spec", "template") is None
     return selects or any(node.text_at("kind") in _WORKLOADS for _, node in list(walk(root))[1:])
+
+
+def list_backends(kind: str, root: Node) -> Iterator[tuple[str, Node]]:
+    """Yield the names that can be Services in a route."""
+    for key, node in walk(root) if any(fnmatchcase(kind, glob) for glob in _ROUTES) else ():
+        if key in {"host", "name", "service", "serviceName"} and (name := re.match(r"[\w-]+", node.text)):
+            yield name[0], node

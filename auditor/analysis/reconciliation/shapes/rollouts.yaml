@@ -22,3 +22,6 @@ listed:
   - 'spec\.syncPolicy\.syncOptions=(FailOnSharedResource|Replace|RespectIgnoreDifferences|ServerSideApply|Validate)=\w+'
   - 'spec\.syncPolicy\.syncOptions=(Force=false|SkipDryRunOnMissingResource=\w+)'
   - 'spec\.upgrade\.remediation\.strategy=rollback'
+
+# Kinds that send requests to Services. Only those that a rollout controls may name its canary Service.
+routes: ["*/*Route", "*/HTTPProxy", "*/Ingress", "*/Mapping", "*/TraefikService", "*/TrafficSplit", "*/VirtualService"]

@@ -9,7 +9,7 @@ from collections.abc import Mapping, Sequence
 from typing import Any
 
 from auditor.collect.resolve.reconciliation.accounting import Accounts
-from auditor.collect.resolve.reconciliation.jobs import list_job_items
+from auditor.collect.resolve.reconciliation.jobs import list_changed_workloads, list_job_items
 from auditor.collect.resolve.reconciliation.proofs import list_proof_items
 from auditor.collect.resolve.reconciliation.questions import list_gaps
 from auditor.model.configuration import Scope
@@ -32,8 +32,10 @@ def reconcile(
 
     accounts, shapes = Accounts(facts, gaps, scope), Shapes(facts, scope)
     asked = list(shapes.list_queries())
-    for name, item in facts["unaccounted"].items():
-        if item.rule in ("setting", "client"):
+    for name, item in (*facts["unaccounted"].items(), *list_changed_workloads(facts["job"], scope)):
+        if item.rule == "bypass":
+            asked += shapes.list_bypassed(item)
+        elif item.rule in ("setting", "client"):
             asked.append((name, item, shapes.list_gaps(name, item)))
         elif not accounts.covers(item):
             asked.append((name, item, list(list_gaps(name, item, facts, accounts.find_cause(item)))))

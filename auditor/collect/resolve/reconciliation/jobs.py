@@ -31,6 +31,18 @@ def list_job_items(jobs: Mapping[str, Job], scope: Scope, *, has_migrations: boo
         yield from identify_items(f"{identity}/", (replace(item, job=identity) for item in items))
 
 
+def list_changed_workloads(jobs: Mapping[str, Job], scope: Scope) -> Iterator[tuple[str, Unaccounted]]:
+    """Yield the workloads that production jobs scale or patch without a new image, with the IDs of the items."""
+    for identity, job in with_entries(jobs, "touches"):
+        items = (
+            replace(_describe("bypass", job, name, touch.at), job=identity, namespace=touch.namespace or "")
+            for touch in job.touches or ()
+            for name in touch.workloads or ()
+            if touch.verb == "change" and on_production(touch, scope)
+        )
+        yield from identify_items(f"{identity}/", items)
+
+
 def _describe(rule: ItemRule, job: Job, command: str, at: At) -> Unaccounted:
     return Unaccounted(at=at, rule=rule, kind="job", name=job.name, text=command, known=hash_content(command))
 

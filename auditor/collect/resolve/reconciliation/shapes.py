@@ -49,6 +49,21 @@ class Shapes:
                 identity = f"{part}/unaccounted"
                 yield identity, item, build_gaps(item, reason, (edit,), [("analysis.metrics", identity)])
 
+    def list_bypassed(self, item: Unaccounted) -> Iterator[Asked]:
+        """Yield an item for each rollout whose canary Service a route names, or whose Deployment a job changes."""
+        reason = f"{item.kind[:1].upper()}{item.kind[1:]} `{item.name}` uses `{item.text}` directly, which may bypass the steps of its rollout."
+        edit = Answer(
+            type="edit", text=f"Leave `{item.text}` to the rollout. Only its controller may route to it or scale it."
+        )
+        for name, rollout in self._rollouts.items():
+            if item.job:  # Flagger scales its target itself
+                is_used = rollout.engine == "argo" and rollout.target == f"Deployment/{item.text}"
+            else:
+                is_used = rollout.canary_service == item.text and item.name not in (rollout.routes or ())
+            if is_used and len({item.namespace, rollout.namespace} - {""}) < 2:
+                identity = f"{name}/unaccounted/{item.kind}/{item.name.replace('#', '')}"
+                yield identity, item, build_gaps(item, reason, (edit,), [("workload.rolled_out", identity)])
+
     def list_gaps(self, identity: str, item: Unaccounted) -> list[Gap]:
         """Return the gaps of a setting or a command. There are none if it affects no service."""
         if item.rule == "setting":

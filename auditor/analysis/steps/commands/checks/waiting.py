@@ -56,9 +56,10 @@ def parse_kubectl_wait(operands: list[str], arguments: Options) -> Waits:
 
 
 def list_workloads(arguments: Options) -> list[str]:
-    """Return the workloads in `kubectl set image`, `patch` or `rollout status`, [] if their names are not literal."""
+    """Return the workloads in `kubectl set image`, `patch`, `scale` or `rollout status`, [] if their names are not literal."""
     words = arguments.positional
-    is_patch = words[:1] == ["patch"] and "".join(words[1:2]).startswith(("daemonset", "deploy", "statefulset", "sts"))
+    is_edit = words[:1] == ["patch"] or (words[:1] == ["scale"] and arguments.last("--replicas") != "0")
+    is_patch = is_edit and "".join(words[1:2]).startswith(("daemonset", "deploy", "statefulset", "sts"))
     operands = [word for word in words[1 if is_patch else 2 :] if "=" not in word]
     if not (is_patch or words[:2] in (["set", "image"], ["rollout", "status"])) or "$" in "".join(operands):
         return []
