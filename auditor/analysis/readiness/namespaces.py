@@ -61,7 +61,9 @@ class Namespaces:
         return (target.cluster, target.namespace) in self._patterns
 
     def list_coverages(self, target: Target) -> list[str]:
-        """Return the IDs of the coverages whose patterns match the image. Only `*` matches an unknown image."""
+        """Return the IDs of the coverages whose patterns match the image. Only `*` matches an unknown image. A
+        coverage for exactly this image replaces the others."""
         by_image = self._patterns.get((target.cluster, target.namespace), {})
         candidates = by_image.get("", {}) | by_image.get(target.image, {})
-        return [identity for identity, pattern in candidates.items() if matches_images([pattern], target.image)]
+        own = [identity for identity, pattern in candidates.items() if pattern == target.image]
+        return own or [identity for identity, pattern in candidates.items() if matches_images([pattern], target.image)]

@@ -67,6 +67,8 @@ class CoverageFacts:
         self.patterns = list(dict.fromkeys(context.scope.production.images))
         self.supposed = supposed
         self.images = images if self.patterns else {}
+        self.apart: _Images = {}
+        self.coverages_apart = coverages
         silent = not self.patterns and not coverages["signature"].rules
         self.own, self.hidden = images, policies_elsewhere(manifests, context) if silent else ""
         bare = silent and covers_whole_cluster(manifests, context)
@@ -80,6 +82,15 @@ class CoverageFacts:
         certain = bare and not supposed and manages_cluster(manifests)
         self.bare = [view for view in views if certain and not self.running.get(view.name)]
         """Namespaces where nothing is verified, and of which it is not known whose images run there."""
+
+    def set_apart(self, images: _Images, coverages: dict[Demand, Coverage]) -> None:
+        """Give their own coverage to the images that no manifest runs in a cluster that lacks a policy, unless they fail
+        without this cause too. In `coverages`, the missing policy is only a doubt, because a chart may run them there."""
+        self.coverages_apart, evaluate = coverages, coverages["signature"].evaluate
+        self.apart = {
+            view.name: [each for each in images.get(view.name, ()) if not any(evaluate(view, each).escapes.values())]
+            for view in self.views
+        }
 
     def signature_facts(self) -> Iterator[Yielded]:
         """Return one fact for each production namespace and image pattern. If nothing is verified in a namespace, no
@@ -170,11 +181,13 @@ class CoverageFacts:
                 for image in self.images.get(view.name, ())
                 if not any(matches(pattern, image) for pattern in self.patterns)
             ]
-            for pattern in (*(self.patterns or running.get(view.name, ())), *unmatched):
+            patterns = (*(self.patterns or running.get(view.name, ())), *unmatched, *self.apart.get(view.name, ()))
+            for pattern in dict.fromkeys(patterns):
                 yield f"{self.cluster}/{view.name}|{pattern}", view, pattern
 
     def _coverage(self, demand: Demand, view: NamespaceView, pattern: str, *, is_idle: bool) -> PatternCoverage:
-        covered = self.coverages[demand].evaluate(view, pattern)
+        coverages = self.coverages_apart if pattern in self.apart.get(view.name, ()) else self.coverages
+        covered = coverages[demand].evaluate(view, pattern)
         if covered.near_misses:
             images = {image for image in self.own.get(view.name, ()) if matches(pattern, image)}
             select = self.coverages[demand].select_unverified

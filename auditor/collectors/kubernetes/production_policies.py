@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
+from auditor.analysis.reconciliation.texts import list_images
 from auditor.analysis.vocabulary.controllers import CONNAISSEUR, KYVERNO, POLICY_CONTROLLER
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission import applied
@@ -31,6 +32,7 @@ from auditor.collectors.kubernetes.namespaces import is_production_assumed, list
 from auditor.collectors.kubernetes.policy_kinds import find_kind
 from auditor.collectors.kubernetes.sigstore.kinds import GROUP as SIGSTORE_GROUP
 from auditor.evidence.context import CollectContext
+from auditor.readers.text.images import split
 
 
 class ProductionPolicies:
@@ -96,6 +98,9 @@ class ProductionPolicies:
             demand: Coverage([r for r in self.rules if r.demand == demand], exemptions, self.kyverno)
             for demand in DEMANDS
         }
+        missing = [obj for obj in self.manifests.objects if obj.missing_in]
+        reasons = {obj.unlisted for obj in missing}
+        rules = [replace(r, shortfalls=[each for each in r.shortfalls if each.text not in reasons]) for r in self.rules]
         judge = CoverageFacts(
             self.cluster,
             self.context,
@@ -105,6 +110,9 @@ class ProductionPolicies:
             supposed=self.supposed,
             images=self.images,
         )
+        if missing:
+            apart = {it: Coverage([r for r in rules if r.demand == it], exemptions, self.kyverno) for it in DEMANDS}
+            judge.set_apart(_list_images_beside(missing, self.manifests, self.images), apart)
         yield from judge.signature_facts()
         yield from judge.attestation_facts()
         yield from judge.exemption_facts()
@@ -146,3 +154,14 @@ class ProductionPolicies:
                 rule.shortfalls.append(Reason(obj.unlisted, obj.at()))
             self.rules.append(rule if self.manifests.live is None else rule.for_live_cluster())
         return with_doubt(rules[0].reaches(self.views), obj.unlisted)
+
+
+def _list_images_beside(
+    policies: list[Object], manifests: Manifests, images: dict[str, list[str]]
+) -> dict[str, list[str]]:
+    """Return namespace -> the images whose manifests go only to clusters that get all these policies."""
+    others = (
+        obj for obj in manifests.running if not (obj.clusters and all(obj.clusters <= it.clusters for it in policies))
+    )
+    exposed = {split(image)[0] for obj in others for image, _ in list_images(obj.node)}
+    return {namespace: [name for name in names if name not in exposed] for namespace, names in images.items()}

@@ -259,6 +259,26 @@ def test_a_job_may_not_start_the_pods_of_the_deployment_in_a_workload_reference(
     assert len(questions(audit(tmp_path, files | other("argoproj.io/v1alpha1/Rollout", spec)))) == count
 
 
+def test_a_missing_policy_fails_only_the_service_in_that_cluster(tmp_path):
+    match = "match: {any: [{resources: {kinds: [Pod]}}]}"
+    verify = "{imageReferences: ['*'], failureAction: Enforce, attestors: [{entries: [{keyless: {subject: a, issuer: b, rekor: {url: 'https://rekor'}}}]}]}"
+    mail = application().replace("path: app", "path: mail").replace("{namespace: prod}", "{namespace: prod, name: eu}")
+    files = {
+        "app/policy.yaml": manifest(POLICY, f"{{rules: [{{name: a, {match}, verifyImages: [{verify}]}}]}}"),
+        "mail/mail.yaml": deployment().replace("shop", "mail"),
+        "argocd/mail.yaml": mail.replace("name: shop", "name: mail"),
+    }
+    report = audit(tmp_path, files)
+    failed = {
+        n for n, it in enumerate(report.results) if (it.control, it.status) == ("signatures.admission_policy", "fail")
+    }
+    rows = [row for row in report.readiness.services if row.kind == "service"]
+    assert {row.name: bool(failed & {*row.prerequisites["signatures"].results}) for row in rows} == {
+        "acme/shop:mail": True,
+        "acme/shop:shop": False,
+    }
+
+
 def release(build="true", deploy="true", tools=""):
     workflow = f"""
 on: {{push: {{branches: [main]}}}}
