@@ -225,12 +225,14 @@ def find(directory: Path, explicit_path: Path | None) -> Path | None:
 def load(path: Path, *, alone: bool = False) -> Configuration:
     """Read and check a configuration. Raises ConfigurationError whose message starts with the file.
 
-    With `alone`, read no other file, because the configuration may be untrusted. The result then has no policies, no
+    With `alone`, read no other file, because the configuration is from a stored run. The result then has no policies, no
     baseline and no files with tools.
     """
     with baseline.located_errors(path, "Check the path."):
         data = files.read(path, limit=_MAX_FILE_SIZE)
-        return _create_configuration(path, data, _parse_document(path, decode_own_file(data)), alone=alone)
+        return _create_configuration(
+            path, data, _parse_document(path, decode_own_file(data)), alone=alone, is_stored=alone
+        )
 
 
 def list_rule_files(configuration: Configuration) -> Iterator[Path]:
@@ -245,11 +247,11 @@ def list_rule_files(configuration: Configuration) -> Iterator[Path]:
     yield from (Path(os.path.normpath(root / key)) for key in keys if key)
 
 
-def load_text(path: Path, text: str) -> Configuration:
+def load_text(path: Path, text: str, *, is_stored: bool = False) -> Configuration:
     """Return the configuration that `path` would contain with this text, without other files. Raises
-    ConfigurationError."""
+    ConfigurationError. `is_stored`: it belongs to a past run, so a name that matches nothing cannot be corrected."""
     with baseline.located_errors(path, "Check the path."):
-        return _create_configuration(path, text.encode(), _parse_document(path, text), alone=True)
+        return _create_configuration(path, text.encode(), _parse_document(path, text), alone=True, is_stored=is_stored)
 
 
 def _parse_document(path: Path, text: str) -> Node:
@@ -364,9 +366,11 @@ class _Root(Record, frozen=True, kw_only=True):
 # From the parsed file to the configuration
 
 
-def _create_configuration(path: Path, data: bytes, document: Node, *, alone: bool) -> Configuration:
+def _create_configuration(path: Path, data: bytes, document: Node, *, alone: bool, is_stored: bool) -> Configuration:
     """Check the parsed file and return its configuration. Raises Mismatch for the first error. `alone`: see `load()`."""
     root = _decode_and_check(document)
+    if not is_stored:
+        check_scope_names(document)
     folder = path.parent.resolve() if ".." in path.parts else path.absolute().parent  # IDs require one name per folder
     file_id = source_id("configuration:" + path.name)
     source = Source(uri=path.name, kind="configuration", sha256=hashlib.sha256(data).hexdigest(), size=len(data))
@@ -431,7 +435,6 @@ def _decode_and_check(document: Node) -> _Root:
     root: _Root = decode_node(_Root, document, "the configuration")
     setting_checks.check_organization(root.organization, document)
     setting_checks.check_fail_on(root.fail_on, document)
-    check_scope_names(document)
     setting_checks.check_signers(root.scope, document)
     if root.store is not None:
         setting_checks.check_store(root.store, document)

@@ -65,11 +65,12 @@ def check_name(pattern: str, key: str, setting: str, node: Node) -> None:
     """Raise Mismatch if a name or glob in the list `key` can match nothing. `setting`: its place, for the message."""
     noun, correct = _KINDS[key]
     example = _WILDCARDS.sub("a", pattern)  # a wildcard stands for a valid character
-    if example and "," not in example and correct(example) == example:
+    is_list = "," in example and key != "environments"  # the name of an environment can have a comma
+    if example and not is_list and correct(example) == example:
         return
     closest = ", ".join(correct_names([pattern], key))
     hint = f"Did you mean `{closest}`?" if closest else "Write a name, or remove the entry."
-    if "," in pattern:
+    if is_list:
         hint = f"Write each name as an entry of its own: `[{closest}]`."
     raise Mismatch(f"{setting}: `{pattern}` cannot be the name of {noun}", node, hint)
 

@@ -65,3 +65,8 @@ def test_an_image_of_an_owner_with_capital_letters_has_the_name_that_can_be_decl
     write(tmp_path, {"build": job(names, push)})
     (build,) = collect(tmp_path).job.values()
     assert {each.image for each in build.publishes} == {"ghcr.io/my-org/shop"}
+
+
+def test_the_configuration_of_a_stored_run_keeps_its_impossible_name():
+    stored = load_text(PATH, PRODUCTION + "    namespaces: [Shop-Prod]\n", is_stored=True)
+    assert stored.scope.production.namespaces == ["Shop-Prod"]

@@ -40,7 +40,7 @@ def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn)
     images = [(image, at) for part in parts for image, at in list_images(part) if is_own(image)]
     yield from (replace(describe(at), rule="image", text=image) for image, at in images)
     if is_policy:
-        for field, target, at in () if images else list_unknown_mutations(node):  # an image has a question already
+        for field, target, at in list_unknown_mutations(node):
             yield replace(describe(at), rule="mutation", text=field, namespace=target, known=hash_node(at))
         return
     # A Job or Pod is created anew in any case, and a Rollout or Canary can take its image from another object.

@@ -12,6 +12,8 @@ type Setting = tuple[str, str, int]
 """The name, the value and the line of a setting."""
 
 _LINE = re.compile(r"""\s*(?:\[(?P<section>.+)\]|(?P<name>[%\w][\w.,-]*)\s*[=:]\s*["']?(?P<value>[^\s"']*).*)\s*""")
+_BUILD_PLACEHOLDER = re.compile(r"(?<!\S)@[\w.-]+@")
+"""Maven replaces it before the file is parsed, and it is no valid YAML."""
 _OPTION = re.compile(r"""(?<![\w-])(?:-D|--)([\w.-]+)=["']?([^\s"']*)""")
 _MAX_DEPTH = 12
 
@@ -39,6 +41,7 @@ def list_in_variables(variables: Iterable[tuple[str, str]]) -> Iterator[Setting]
 
 def list_in_file(name: str, text: str) -> Iterator[Setting]:
     """Yield the unlisted settings in a file. A file that cannot be parsed counts as one setting."""
+    text = _BUILD_PLACEHOLDER.sub("value", text)
     try:
         is_tree = name.endswith((".json", ".yaml", ".yml"))
         documents = [list(_flatten(node, "")) for node in parse(text)] if is_tree else [list(_read_lines(text))]

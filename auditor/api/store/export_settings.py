@@ -98,7 +98,7 @@ def _load_stored(store: Store, run: Run, runtime: Runtime) -> config.Configurati
     """Return the configuration that was saved with a run, None if there is none."""
     text = store.configuration(run).get(config.NAME)
     try:
-        return config.load_text(Path(config.NAME), text) if text else None
+        return config.load_text(Path(config.NAME), text, is_stored=True) if text else None
     except ConfigurationError as error:  # a later version can have more keys
         runtime.note(f"The configuration of run {run.number} cannot be read, so the bundle does not use it: {error}")
         return None

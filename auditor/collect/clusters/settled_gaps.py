@@ -15,6 +15,7 @@ from auditor.collect.runner import EvidenceBuilder
 from auditor.collectors.kubernetes import OBSERVED
 from auditor.model.configuration import Scope
 from auditor.model.facts.kubernetes import UNNAMED_CLUSTER
+from auditor.model.facts.reconciliation import UNACCOUNTED_CODE
 from auditor.model.gap import Gap
 from auditor.model.ids import container_finder, prefixes, resource_id
 
@@ -53,6 +54,8 @@ def settle_gaps(scope: Scope, gathered: EvidenceBuilder) -> list[Gap]:
         if (gap.source, gap.line) in broken or not undeployed.isdisjoint(prefixes(resource_id(gap.path))):
             return False
         if resource_id(gap.path) in mutated or (mutated and gap.kind == "chart.containers"):
+            return False
+        if gap.code == UNACCOUNTED_CODE and gap.in_cluster != "unread":  # an unknown shape is in the cluster too
             return False
         cluster = find_cluster(gap.path)
         is_read = cluster in covered if cluster else covered == set(written)  # any cluster can get a chart

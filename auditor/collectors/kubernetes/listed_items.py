@@ -1,5 +1,6 @@
 """Pass the production objects, deliveries and kustomizations of a cluster to `analysis/reconciliation`."""
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
 from functools import partial
 from os.path import normpath
@@ -71,20 +72,30 @@ class ListedItems:
             is_inside = self._is_production(obj.namespace) or (not obj.namespace and obj.document.uri in delivered)
             # Custom resources without a namespace can be cluster-wide, and a controller's objects act in any namespace.
             is_custom = "." in obj.group and not obj.node.get("spec", "template", "spec")
-            for item in (
-                list_object_items(obj.node, obj.namespace, obj.at, self._is_own) if is_inside or is_custom else ()
-            ):
+            reaches_inside = not is_inside and self._has_command_for_production(obj)
+            if not (is_inside or is_custom or reaches_inside):
+                continue
+            for item in list_object_items(obj.node, obj.namespace, obj.at, self._is_own):
                 if item.rule == "migration" and self._is_never_applied(obj):
                     continue
                 is_near = not obj.namespace or is_listed("deploying_objects", name_kind(obj.node))
                 if item.rule == "mutation":  # it has the namespace of the Pods, and not that of the policy
                     yield from [item] if not item.namespace or self._is_production(item.namespace) else []
+                elif item.rule == "client" and reaches_inside:
+                    yield replace(item, workloads=list(self._own))
                 elif (
                     is_inside
                     or (item.rule == "object" and (is_near or self._names_production(obj)))
                     or (item.rule == "image" and obj.kind.endswith("Policy"))
                 ):
                     yield replace(item, workloads=self._list_neighbors(obj) if item.rule != "image" else [])
+
+    def _has_command_for_production(self, obj: Object) -> bool:
+        """Return whether a container of another namespace changes the cluster, and names a production namespace."""
+        from auditor.analysis.reconciliation.shapes.cluster_changes import list_client_commands
+
+        scripts = (script for _, script, _ in list_client_commands(obj.node))
+        return any(self._is_production(word) for script in scripts for word in re.findall(r"[\w-]+", script))
 
     def _names_production(self, obj: Object) -> bool:
         return any(
@@ -208,6 +219,11 @@ class ListedItems:
 def _parse_setting(key: str, node: Node, obj: Object) -> Node | list[Node]:
     """Return the YAML in a setting of Argo CD for resources, or else the setting as it is."""
     try:
-        return parse_embedded(node, obj.document) if key.startswith("resource.") and node.text else node
+        parsed = parse_embedded(node, obj.document) if key.startswith("resource.") and node.text else node
     except TextError:
         return node
+    if key == "resource.exclusions" and isinstance(parsed, list):
+        entries = (entry for root in parsed for entry in root.children())
+        if not all(list(entry.children("kinds")) for entry in entries):  # such an entry excludes each kind
+            return node
+    return parsed

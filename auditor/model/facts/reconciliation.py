@@ -10,6 +10,8 @@ ItemRule = (
     Literal["image", "digest", "field", "object", "migration", "image_command", "setting", "client", "bypass", "query"]
     | ProofRule
 )
+UNACCOUNTED_CODE = "reconciliation.unaccounted"
+"""Code of each gap for an item."""
 QUESTION = "#unaccounted/"
 """Part of the ID of each question about an item."""
 

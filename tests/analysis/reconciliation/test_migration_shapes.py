@@ -6,6 +6,7 @@ import pytest
 
 from auditor.analysis.reconciliation.containers import list_container_items, read_surroundings
 from auditor.analysis.reconciliation.image_sources import list_source_items
+from auditor.analysis.reconciliation.shapes.migrations import is_harmless, is_harmless_sql
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.configuration import Scope
 from auditor.model.place import At
@@ -161,3 +162,8 @@ def test_entry_points_and_settings_files_need_a_known_shape(tmp_path, files, unk
     place = RepositoryRoot(name="acme/shop", root=tmp_path, codeowners_root=tmp_path)
     items = list_source_items(place, list(files), ["acme/shop/migrations"], CollectContext(tmp_path, "", Scope()))
     assert [item.command or item.text for _, item in items] == unknown
+
+
+def test_the_value_of_an_option_and_a_command_of_psql_excuse_nothing():
+    assert (is_harmless(["shop", "db", "status"]), is_harmless(["shop", "wipe", "--keep", "logs"])) == (True, False)
+    assert [is_harmless_sql(f"\\c shop\n{each};") for each in ("SELECT 1", "DROP TABLE a")] == [True, False]

@@ -360,3 +360,17 @@ def test_a_release_must_keep_the_signed_digest(tmp_path, command, tools, expecte
     report = audit(tmp_path, release(build=command, tools=tools))
     assert status(report, "signatures.release_signs_digest") == {expected}
     assert len(questions(report)) == (expected == "unknown")
+
+
+@pytest.mark.parametrize(("target", "expected"), [("prod", "unknown"), ("stage", "pass")])
+def test_a_command_in_another_namespace_counts_if_it_names_production(tmp_path, target, expected):
+    container = f"{{name: a, image: 'a/b:1', command: [kubectl, -n, {target}, set, image, deploy/shop, a=b]}}"
+    files = {"app/pod.yaml": manifest("v1/Pod", f"{{containers: [{container}]}}", "ops")}
+    assert mark(audit(tmp_path, files), "digests") == expected
+
+
+@pytest.mark.parametrize(("kinds", "expected"), [("", "unknown"), (", kinds: [Lease]", "pass")])
+def test_an_exclusion_of_argo_cd_without_kinds_excludes_all(tmp_path, kinds, expected):
+    data = f"data: {{resource.exclusions: '[{{apiGroups: [apps]{kinds}}}]'}}"
+    settings = f"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: argocd-cm, namespace: argocd}}\n{data}\n"
+    assert mark(audit(tmp_path, {"argocd/settings.yaml": settings}), "digests") == expected

@@ -14,12 +14,14 @@ listed:
   - '.*ignoreDifferences\.([\w.]+_)?(APIService|ClusterRole|ConfigMap|CustomResourceDefinition|Secret|ServiceAccount)'
   - '.*ignoreDifferences\.([\w.]+_)?(Certificate|ExternalSecret|HorizontalPodAutoscaler|PersistentVolume(Claim)?)'
   - '.*ignoreDifferences\.([\w.]+_)?(DestinationRule|\w+Route|Ingress|Service|VirtualService|\w+WebhookConfiguration)'
+  - '.*ignoreDifferences\.([\w.]+_)?(\w+Monitor|NetworkPolicy|PodDisruptionBudget|PrometheusRule|ScaledObject)'
   - '.*ignoreDifferences\..*\.jqPathExpressions=\.spec\.rules\[\] ?\| ?select\(\.name ?\| ?test\("autogen-\.?"\)\)'
   - '.*ignoreDifferences\..*\.managedFieldsManagers=(flagger|keda|kube-controller-manager|rollouts-controller)'
   - '.*ignoreDifferences\..*s=[./](spec[./]template[./])?metadata[./](annotations|labels)[^,|]*'
   - '.*ignoreDifferences\..*s=[./](status|spec[./](replicas|restartAt|revisionHistoryLimit|volumeClaimTemplates))[^,|]*'
   - '.*ignoreDifferences\..*s=[./]spec[./]template[./]spec[./]containers(/\d+/|\[\d*\]\??\.)resources[^,|]*'
-  - 'metadata\.annotations\.argocd\.argoproj\.io/(compare-options|sync-wave|tracking-id)'
+  - '.*ignoreDifferences\..*s=\.spec\.template\.spec\.containers\[\d*\]\??\.env\[\]\?? ?\| ?select\(\.name ?(== ?"\w+"|\| ?startswith\("\w+"\))\)'
+  - 'metadata\.annotations\.argocd\.argoproj\.io/(compare-options|manifest-generate-paths|refresh|sync-wave|tracking-id)'
   - 'metadata\.annotations\.argocd\.argoproj\.io/sync-options=((?!Force=true)\w+=\w+,? *)*'
   - 'metadata\.annotations\.helm\.sh/(chart|resource-policy)'
   - 'metadata\.annotations\.kustomize\.toolkit\.fluxcd\.io/(prune|substitute|ssa=(?i:merge|override))'
@@ -38,9 +40,9 @@ client_commands:
   - rollout (history|restart|status)
 
 # Kinds that can name or select a workload, but change neither its containers nor its rollout.
-harmless_objects: ["*.coreos.com/*", "*.istio.io/*", "*.linkerd.io/*", "*cert-manager.io/*", "*external-secrets.io/*",
-  "*keda.sh/*", "*networking.k8s.io/*", /*, apps/*, argoproj.io/*, autoscaling*/*, batch/*, flagger.app/*, monitoring.*,
-  policy/*, rbac.authorization.k8s.io/*]
+harmless_objects: ["*.coreos.com/*", "*.istio.io/*", "*.linkerd.io/*", "*/*Monitor", "*/*NetworkPolicy", "*/*Scrape",
+  "*cert-manager.io/*", "*external-secrets.io/*", "*keda.sh/*", "*networking.k8s.io/*", /*, apps/*, argoproj.io/*,
+  autoscaling*/*, batch/*, flagger.app/*, monitoring.*, policy/*, rbac.authorization.k8s.io/*]
 
 # An object of another kind can do so if it has only these keys in `spec`.
 harmless_keys: [endpoints, maxReplicas, minReplicas, ports, replicas, scaleTargetRef, schedule, selector, targetRef]

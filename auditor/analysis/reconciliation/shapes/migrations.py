@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
+from itertools import pairwise
 
 from auditor.readers.text.word_lists import WordLists
 
@@ -19,6 +20,8 @@ _SERVERS = _LISTS.words("servers")
 _SWITCHES = _LISTS.mapping("switches")
 _TOOLS, _TOOL_SETTINGS = _LISTS.words("configured_tools"), _LISTS.words("tool_settings")
 _SCHEMA = re.compile(r"(?i)migrat|\.sql\b|(?<![\w-])(?:db|schema)[ :_-][a-z]")
+_PLACE_OPTION = re.compile(r" --[\w-]+-(?:dir|host|name|path|port|url|user)[ =]\S+")
+"""An option that only locates the database or its files, with its value."""
 _SEPARATOR = re.compile(r"[\n;|]|&&")
 _SHELL_START = re.compile(r"\s*(?:(?:\S*sh -\w+|do|else|if|then|until|while|!)\s+)*")
 
@@ -27,7 +30,9 @@ def is_harmless(words: Sequence[str]) -> bool:
     """Return whether a command is known to change no schema."""
     if words[0].rpartition("/")[2] in _PROGRAMS or _matches(_COMMANDS, words):
         return True
-    subcommands = (word.rpartition(":")[2] for word in words[1:] if "/" not in word)
+    # The word after an option can be its value, as in `wipe --keep logs`.
+    operands = (word for before, word in pairwise(words) if not before.startswith("-") or "=" in before)
+    subcommands = (word.rpartition(":")[2] for word in operands if "/" not in word)
     return not (_READING.isdisjoint(subcommands) and _REPORTING.isdisjoint(words))
 
 
@@ -45,6 +50,7 @@ def _matches(phrases: frozenset[str], words: Sequence[str]) -> bool:
 def is_harmless_sql(text: str) -> bool:
     """Return whether a text has statements, and all of them keep the schema and the rows."""
     code = re.sub(r"'[^']*'|--.*", "", text).lower()
+    code = re.sub(r"(?m)^\s*\\.*", r"\g<0>;", code)  # a command of psql ends with its line
     statements = [" ".join(each.split()) for each in code.split(";") if each.strip()]
     return bool(statements) and all(each.startswith(_STATEMENTS) for each in statements)
 
@@ -74,6 +80,7 @@ def _names_schema(words: list[str]) -> bool:
     options = {word.partition("=")[0] for word in plain}
     if words[0] in _PROGRAMS or not (NO_MIGRATION.isdisjoint(subcommands) and _REPORTING.isdisjoint(options)):
         return False
+    words = _PLACE_OPTION.sub("", " ".join(words)).split()
     text = " ".join(word for word in words if NEGATIONS.isdisjoint(_split_word(word)) or "/" in word)
     return bool(_SCHEMA.search(text)) or not TOOL_NAMES.isdisjoint(re.findall(r"\w+", text.lower()))
 

@@ -4,16 +4,17 @@
 
 # Programs that only handle files, texts, processes or the network.
 harmless_programs: ["#", "((", ":", "[", "[[", ack, ag, awk, base64, basename, break, cat, cd, chgrp, chmod, chown,
-  continue, cp, createdb, curl, cut, date, dig, dirname, echo, env, envsubst, exit, export, "false", find, getent, gh, git, grep,
-  gzip, head, hostname, id, jq, kill, ln, ls, mkdir, mktemp, mv, mysqldump, nc, nginx, nproc, nslookup, openssl,
-  pg_dump, pg_isready, ping, printenv, printf, pwd, read, readlink, realpath, return, rg, rm, rsync, sed, seq, set,
-  shift, sleep, sort, tail, tar, tee, test, touch, tr, "true", ulimit, umask, uname, unset, unzip,
-  update-ca-certificates, wait, wc, wget, which, whoami, yq]
+  continue, cp, createdb, curl, cut, date, df, dig, dirname, du, echo, env, envsubst, exit, export, expr, "false", find,
+  getent, gh, git, grep, gzip, head, hostname, id, install, jq, kill, killall, ln, ls, mkdir, mktemp, mv, mysqldump, nc,
+  nginx, nproc, nslookup, openssl, pg_dump, pg_isready, pgrep, ping, pkill, printenv, printf, ps, pwd, read, readlink,
+  realpath, return, rg, rm, rsync, sed, seq, set, shift, sleep, sort, stat, sync, tail, tar, tee, test, touch, tr,
+  "true", ulimit, umask, uname, uniq, unset, unzip, update-ca-certificates, wait, wc, wget, which, whoami, yq]
 
 # Further commands that change no schema. Each word is a glob for the program or for one of its first operands.
 harmless_commands: ["* assets:*", "* build", "* cache:*", "* collectstatic", "* compilemessages", "* ping", "* test",
-  "* test:*", "* wait*", alembic current, alembic heads, artisan *:cache, artisan *:clear, artisan optimize,
-  artisan queue:restart, artisan storage:link, aws s3, command, dockerize, npm ci, prisma generate, wait-for*, wait_for*]
+  "* test:*", "* wait*", alembic current, alembic heads, artisan *:cache, artisan *:clear,
+  artisan optimize, artisan queue:restart, artisan storage:link, aws s3, command, dockerize, npm ci, prisma generate,
+  wait-for*, wait_for*]
 
 # Subcommands that only list, check or await something.
 reading_subcommands: [check, describe, diff, get, help, history, info, lint, list, logs, pending, plan, show,

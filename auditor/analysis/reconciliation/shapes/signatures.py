@@ -14,6 +14,7 @@ _MUTABLE = _LISTS.words("mutable_fields")
 _ENCLOSING = _LISTS.words("enclosing_fields")
 _WITHOUT_PODS = _LISTS.words("kinds_without_pods")
 _CEL_PART = r"""\bpath *: *["']([^"']*)|"[^"]*"|'[^']*'|\b(\w+) *:|([{}])"""
+_CONDITIONS = ("(", "<(")
 
 
 def list_unknown_variables(names: Iterable[str]) -> list[str]:
@@ -69,7 +70,13 @@ def _list_set_fields(mutation: Node) -> Iterator[str]:
 
 def _list_conditions(patch: Node) -> set[str]:
     """Return the keys that only test a field, such as `(image)`, and those that add a listed one, such as `+(env)`."""
-    return {key for key, _ in walk(patch, ()) if key.startswith(("(", "<(")) or key.strip("+=()") in _MUTABLE}
+    return {key for key, node in walk(patch, ()) if key.strip("+=()") in _MUTABLE or _only_tests(key, node)}
+
+
+def _only_tests(key: str, node: Node) -> bool:
+    """Return whether a key is a condition, or a list whose items have only conditions."""
+    inner = [name for item in node.children() for name, _ in item.pairs()]
+    return key.startswith(_CONDITIONS) or (bool(inner) and all(name.startswith(_CONDITIONS) for name in inner))
 
 
 def _find_in_path(path: str) -> str:

@@ -8,7 +8,9 @@ from auditor.model.facts.inputs import Input
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
 
-_WITH_VALUE = frozenset({"--directory", "--exclude", "--git-dir", "--repo", "--work-tree", "-C", "-R", "-c"})
+_WITH_VALUE = frozenset(
+    {"--directory", "--exclude", "--git-dir", "--namespace", "--repo", "--work-tree", "-C", "-R", "-c"}
+)
 
 
 def record_unlisted_command(command: Command, context: JobContext) -> None:
@@ -16,7 +18,9 @@ def record_unlisted_command(command: Command, context: JobContext) -> None:
     name = _find_name(command, context)
     if name and not any(_find_name(source, context) for source in command.sources):
         reason = explain_input("unlisted-command")
-        context.actions.inputs.append(Input(type="code", name=name, origin="unknown", source=reason, at=command.at))
+        context.actions.inputs.append(
+            Input(type="code", name=context.outline(name), origin="unknown", source=reason, at=command.at)
+        )
 
 
 def _find_name(command: Command, context: JobContext) -> str:

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from auditor.collect.resolve.reconciliation.accounting import list_charts
 from auditor.collect.resolve.reconciliation.proofs import ask_about_proof, list_affected_proofs
-from auditor.model.facts.reconciliation import QUESTION, ProofRule, Unaccounted
+from auditor.model.facts.reconciliation import QUESTION, UNACCOUNTED_CODE, ProofRule, Unaccounted
 from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import join_id, resource_id
 from auditor.model.question import READ_CLUSTER, Answer, Topic
@@ -37,7 +37,7 @@ def build_gaps(
 ) -> list[Gap]:
     """Return a gap with the question of an item for each kind and path."""
     topic = Topic(id=_name_question(item), known=_describe(item), answers=answers)
-    gap = gap_at(item.at, "", "", reason, "reconciliation.unaccounted", hint=answers[0].text, topic=topic)
+    gap = gap_at(item.at, "", "", reason, UNACCOUNTED_CODE, hint=answers[0].text, topic=topic)
     gap = replace(gap, in_cluster="unread") if READ_CLUSTER in answers else gap
     return [replace(gap, kind=kind, path=path) for kind, path in affected]
 
