@@ -11,6 +11,7 @@ from auditor.readers.text.yaml import parse
 IGNORED = "spec: {ignoreDifferences: [{group: argoproj.io, kind: %s}]}"
 STEP = "spec: {strategy: {canary: {maxSurge: 1, steps: [{setWeight: 10}, {pause: {}}, %s]}}}"
 HELM = "spec: {source: {helm: {%s}}}"
+KYVERNO = "values: {reportsController: {replicas: 0}, admissionController: {tolerations: [{key: a}], %s}}"
 ANNOTATION = "metadata: {annotations: {team: shop, %s}}"
 
 
@@ -33,6 +34,9 @@ ANNOTATION = "metadata: {annotations: {team: shop, %s}}"
         (ANNOTATION, "argocd.argoproj.io/sync-wave: '1'", "argocd.argoproj.io/hook: Sync"),
         (ANNOTATION, "argocd.argoproj.io/sync-options: Prune=false", "argocd.argoproj.io/sync-options: Force=true"),
         (ANNOTATION, "kustomize.toolkit.fluxcd.io/ssa: Merge", "kustomize.toolkit.fluxcd.io/ssa: IfNotPresent"),
+        (KYVERNO, "replicas: 3", "replicas: 0"),
+        (KYVERNO, "container: {extraArgs: {v: 4}}", "container: {extraArgs: {autoUpdateWebhooks: 'false'}}"),
+        (KYVERNO, "featuresOverride: {logging: {format: json}}", "featuresOverride: {tuf: {mirror: a}}"),
         ("spec: {syncPolicy: {syncOptions: [%s]}}", "CreateNamespace=true, PruneLast=true", "Force=true"),
     ],
 )

@@ -66,6 +66,8 @@ class Object(Struct, frozen=True):
     generated: str = ""
     """`whole` or `part` if the object was generated from the values of a chart: from all of them, or only from those
     that are known."""
+    chart_values: Node | None = None
+    """For a generated object: the known values of its chart."""
     installs_controller: str = ""
     """Name of the admission controller whose chart this object installs with values that are partly unknown."""
     unlisted: str = ""

@@ -20,6 +20,7 @@ from auditor.analysis.reconciliation.objects import IsOwn, identify_items, list_
 from auditor.analysis.reconciliation.shapes.known_shapes import list_unlisted_settings
 from auditor.analysis.reconciliation.texts import hash_node, list_images, walk
 from auditor.analysis.scope.declared import matches_any
+from auditor.collectors.kubernetes.kyverno.controller import production_objects
 from auditor.collectors.kubernetes.manifests.clusters import is_policy
 from auditor.collectors.kubernetes.manifests.delivery.variable_generators import generated_objects
 from auditor.evidence.context import CollectContext
@@ -56,6 +57,7 @@ class ListedItems:
     def list_facts(self, cluster: str) -> Iterator[tuple[str, Unaccounted]]:
         """Yield the items with their IDs, including those that a control will evaluate."""
         items = [*self._list_in_objects(), *self._list_in_containers(), *self._list_in_kustomizations()]
+        items += self._list_in_kyverno_values()
         if self._deliveries is not None:
             items += self._list_in_argo_settings(self._deliveries)
             for delivery in self._deliveries.list_production():
@@ -115,6 +117,12 @@ class ListedItems:
             settings = {key: _parse_setting(key, node, obj) for key, node in (data.pairs() if data else ())}
             for part, node, known in list_unlisted_settings(build_node({"argocd-cm": settings}, obj.node)):
                 yield Unaccounted(at=obj.at(node), rule="setting", kind=obj.kind, name=obj.name, text=part, known=known)
+
+    def _list_in_kyverno_values(self) -> Iterator[Unaccounted]:
+        controllers = [obj for obj in self._manifests.objects if obj.name == "kyverno-admission-controller"]
+        for obj in (each for each in production_objects(controllers) if each.chart_values is not None):
+            for part, node, known in list_unlisted_settings(build_node({"values": obj.chart_values}, obj.node)):
+                yield Unaccounted(at=obj.at(node), rule="setting", kind="Chart", name="kyverno", text=part, known=known)
 
     def _is_never_applied(self, obj: Object) -> bool:
         """Return whether Argo CD skips an object because of its annotations, which Flux ignores."""

@@ -13,10 +13,12 @@ from auditor.readers.text.yaml import Node
 
 DELIVERIES = WordLists(__file__, "deliveries.yaml")
 DIGESTS = WordLists(__file__, "digests.yaml")
+KYVERNO = WordLists(__file__, "kyverno.yaml")
 ROLLOUTS = WordLists(__file__, "rollouts.yaml")
-CLOSED = {part: lists for lists in (DELIVERIES, DIGESTS, ROLLOUTS) for part in lists.mapping("closed")}
+_FILES = (DELIVERIES, DIGESTS, KYVERNO, ROLLOUTS)
+CLOSED = {part: lists for lists in _FILES for part in lists.mapping("closed")}
 """Part in which each value must be listed -> the file that closes it."""
-_LISTED = "|".join(f"(?:{each})" for lists in (DELIVERIES, DIGESTS, ROLLOUTS) for each in sorted(lists.words("listed")))
+_LISTED = "|".join(f"(?:{each})" for lists in _FILES for each in sorted(lists.words("listed")))
 _MAX_LENGTH = 2000
 
 

@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from auditor.analysis.reconciliation.shapes.known_shapes import CLOSED, DELIVERIES, ROLLOUTS
+from auditor.analysis.reconciliation.shapes.known_shapes import CLOSED, DELIVERIES, KYVERNO, ROLLOUTS
 from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.reconciliation.accounting import list_charts
 from auditor.collect.resolve.reconciliation.questions import build_gaps, list_admission
@@ -84,5 +84,5 @@ class Shapes:
             yield from ((kinds[0], path) for path in paths)
         if any(item.kind not in {"Canary", "Rollout"} or each.name == item.name for each in self._rollouts.values()):
             yield from ((kinds[1], path) for path in paths)
-        if (lists is DELIVERIES and paths) or (lists is not ROLLOUTS and item.has_policies):
+        if lists is KYVERNO or (lists is DELIVERIES and paths) or (lists is not ROLLOUTS and item.has_policies):
             yield from list_admission(identity, self._facts)

@@ -123,7 +123,7 @@ def _objects(engine: str, release: Release, values: Values) -> list[Object]:
     node = build_node({}, obj.node) if is_unknown else engine_charts.known_values(engine, values.node)
     complete = values.whole and node is values.node
     parts = [
-        _object(part, obj, complete=complete)
+        replace(_object(part, obj, complete=complete), chart_values=node)
         for part in engine_charts.chart_objects(engine, release, node, complete=complete)
     ]
     return parts if complete and parts else [*parts, replace(obj, installs_controller=engine)]
