@@ -49,6 +49,22 @@ def test_a_build_names_the_code_that_is_not_from_its_run(collect_job, steps, exp
     assert ((other.name, other.certain) if other else None) == expected
 
 
+@pytest.mark.parametrize(
+    ("arguments", "expected"),
+    [
+        ("--build-context base=docker-image://alpine --build-context git=.git services/shop", None),
+        ("https://github.com/acme/shop.git#${{ github.sha }}:api", None),
+        ("https://user:secret@git.example/other.git#main", "https://git.example/other.git#main"),
+        ("git@git.example:other", "git@git.example:other"),
+        ("--build-context code=https://files.example/a.tgz .", "https://files.example/a.tgz"),
+        ("- < code.tar", "/dev/stdin"),
+    ],
+)
+def test_a_build_names_a_context_that_is_no_local_folder(collect_job, arguments, expected):
+    [build] = collect_job(PUSH, [checkout(), {"run": f"docker build -t acme/shop:1 {arguments}"}]).builds
+    assert (build.other_commit.name if build.other_commit else None) == expected
+
+
 def test_a_later_line_of_the_script_does_not_change_a_build(collect_jobs):
     script = f"      - run: |\n          {BUILD['run']}\n          git checkout gh-pages\n"
     [job] = collect_jobs(f"on: [push]\njobs:\n  j:\n    runs-on: ubuntu-latest\n    steps:\n{script}")

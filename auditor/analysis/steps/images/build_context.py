@@ -1,17 +1,33 @@
 """Locate the context of an image build in the repository of the job."""
 
 import re
+from collections.abc import Iterable
 
 from msgspec import UNSET, UnsetType
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.files.workspace import join_path
+from auditor.analysis.steps.inputs.sources import RUN_COMMIT, describe_address
+from auditor.model.facts.actions import OtherCommit
+from auditor.model.place import At
 
 GIT_CONTEXT = "{{defaultContext}}"
 """The repository of the run in `docker/build-push-action`, regardless of checkouts. `:FOLDER` can follow."""
 _CURRENT = re.compile(r"^\$(?:PWD|\{PWD\}|\(pwd\))(?=/|$)")
 _NO_FOLDER = re.compile(r"[$`*:{]|^(?:[-/~]|\.\.(?:/|$)|github\.com/)|\.(?:tar(?:\.\w+)?|tgz|zip)$")
 """A variable, pattern, URL, standard input, archive or path outside of the workspace."""
+_ADDRESS = re.compile(r"://|^[\w.-]+@[\w.-]+:|^github\.com/|[^/]\.git(?:#|$)")
+_KNOWN_ADDRESS = re.compile(rf"(?:dir|docker|docker-image|oci-layout)://.*|.*#(?:{RUN_COMMIT.pattern})(?::.*)?")
+"""A folder, a base image, or a Git repository at the commit of the run."""
+
+
+def find_other_code(sources: Iterable[str], at: At) -> OtherCommit | UnsetType:
+    """Return the first of the contexts of a build that the tool gets from a server or from standard input."""
+    for source in map(remove_marks, sources):
+        if source == "-" or (_ADDRESS.search(source) and not _KNOWN_ADDRESS.fullmatch(source)):
+            name = "/dev/stdin" if source == "-" else describe_address("code", source, at).name
+            return OtherCommit(name=name, certain=False, at=at)
+    return UNSET
 
 
 def locate_context(folder: str, start: str | None, context: JobContext) -> str | UnsetType:

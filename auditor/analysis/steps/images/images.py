@@ -1,14 +1,14 @@
 """Record builds and published images. Plugins and commands use this module."""
 
 import re
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.images import tags
-from auditor.analysis.steps.images.build_context import locate_context
+from auditor.analysis.steps.images.build_context import find_other_code, locate_context
 from auditor.analysis.steps.images.digest_origin import NOTHING, UNNAMED_PUSH, find_built_image, image_origin
 from auditor.analysis.steps.images.tags import is_unresolved, list_tag_values
 from auditor.model.facts.actions import Build, Check, Publish, SignatureFormat, Trace
@@ -48,9 +48,11 @@ def record_builds(
     platforms: str = "",
     by_digest: bool = False,
     folder: str | Mapping[str, str] = "",
+    sources: Sequence[str] = (),
 ) -> None:
     """Record the images that a command such as `docker build -t NAME` builds. `by_digest`: they are pushed without a
-    tag. `folder`: the build context of all images, or of each image by its name without a tag."""
+    tag. `folder`: the build context of all images, or of each image by its name without a tag. `sources`: further
+    contexts."""
     images: dict[str, list[str]] = {}
     if pushes and not names:  # a variable contains the option with the name
         names = [UNNAMED_IMAGE]
@@ -71,6 +73,7 @@ def record_builds(
             platforms=platforms,
             folder=folder if isinstance(folder, str) else folder.get(image, ""),
             start=command.folder,
+            sources=sources,
         )
     context.actions.checks.append(Check(of="build", blocks=command.fails, why=command.why, at=command.at))
 
@@ -116,9 +119,10 @@ def record_build(
     platforms: str = "",
     folder: str = "",
     start: str | None = "",
+    sources: Sequence[str] = (),
 ) -> None:
     """Record a build with its tags, and the images that it pushes. `platforms` is separated by commas. `folder`: the build
-    context as the tool receives it, "" if it is unknown. `start`: as `Command.folder`."""
+    context as the tool receives it, "" if it is unknown. `start`: as `Command.folder`. `sources`: further contexts."""
     shown_tags = [remove_marks(tag) for tag in tag_names]
     platform_list = [platform.strip() for platform in remove_marks(platforms).split(",") if platform.strip()]
     if not context.actions.builds:
@@ -130,6 +134,7 @@ def record_build(
             pushes=pushes and not _LOCAL_REGISTRY.match(image),
             platforms=platform_list,
             context=locate_context(folder, start, context),
+            other_commit=find_other_code([folder, *sources], at),
             digest_output=digest,
             declared_output=declared,
             at=at,

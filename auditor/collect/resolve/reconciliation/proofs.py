@@ -19,7 +19,7 @@ from auditor.model.question import Answer
 _QUESTIONS: dict[str, tuple[str, str]] = {
     "checkout": (
         "Job `{name}` builds code from `{text}`, which may not be the commit that its signature and provenance name.",
-        "Build only the commit of the run. To release another branch or tag, start the pipeline for it.",
+        "Build only the commit of the run, from a local folder. To release another branch or tag, start the pipeline for it.",
     ),
     "variable": (
         "Job `{name}` runs cosign with `{text}`, which is not evaluated, and can change what cosign stores.",

@@ -194,6 +194,7 @@ def _build(command: Command, words: list[str], context: JobContext, folder: str)
         platforms=",".join(arguments.all("--platform")),
         by_digest="push-by-digest=true" in output,
         folder=folder or _find_folder(command, arguments),
+        sources=[*arguments.positional[-1:], *(each.partition("=")[2] for each in arguments.all("--build-context"))],
     )
     if len(arguments.positional) == 1 and not arguments.has("--build-context", "--call", "--check"):
         from auditor.analysis.tools.hooks.docker.dockerfiles import record_checks
