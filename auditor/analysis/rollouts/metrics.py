@@ -94,7 +94,11 @@ def build_metric(
     )
     query = fill_arguments(node.text_at("provider", "prometheus", "query"), arguments)
     settings = find_node(node, "provider", provider) or node
-    queries = [settings.text_at("query"), *(each.text for _, each in settings.pairs("queries"))]
+    queries = [
+        settings.text_at("query"),
+        *(each.text for _, each in settings.pairs("queries")),
+        settings.text_at("formula"),
+    ]
     result = Metric(
         name=name,
         provider=provider,

@@ -7,7 +7,7 @@ from msgspec import UNSET, UnsetType
 from auditor.model.place import At
 from auditor.model.record import Fact, Record, Remark
 
-UnlistedQuery = Literal["provider", "syntax", "other_pods"]
+UnlistedQuery = Literal["provider", "syntax", "other_pods", "construct"]
 
 
 class Step(Record, frozen=True, kw_only=True):
@@ -93,7 +93,7 @@ class Metric(Record, frozen=True, kw_only=True):
     metric is not recognized as an error rate or a success rate."""
     unlisted: UnlistedQuery | UnsetType = UNSET
     """Why it may not measure the new release: its `provider` has no known queries, the `syntax` of its query is unknown,
-    or it selects only `other_pods`. Missing if its shape is known."""
+    it selects only `other_pods`, or a `construct` such as `offset` can hide the present. Missing if its shape is known."""
     at: At
 
 

@@ -19,6 +19,7 @@ _QUERIES = {
     "provider": "is no query for Prometheus or Datadog",
     "syntax": "has a query that could not be parsed",
     "other_pods": "seems to measure only the previous version or another stage",
+    "construct": "may not measure the present, because its query has `offset`, `@` or an unknown function",
 }
 
 
@@ -45,7 +46,9 @@ class Shapes:
                 known = " ".join(f"{each.name}:{each.provider}:{each.unlisted}" for _, each in stopping)
                 item = Unaccounted(at=metric.at, rule="query", kind=kind, name=rollout.name, known=known)
                 reason = f"Metric `{metric.name}` of {kind} `{rollout.name}` {_QUERIES[metric.unlisted]}."
-                edit = Answer(type="edit", text="Add a metric whose Prometheus or Datadog query selects the new Pods.")
+                edit = Answer(
+                    type="edit", text="Add a metric whose Prometheus or Datadog query measures the new Pods now."
+                )
                 identity = f"{part}/unaccounted"
                 yield identity, item, build_gaps(item, reason, (edit,), [("analysis.metrics", identity)])
 
