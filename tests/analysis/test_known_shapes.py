@@ -5,6 +5,7 @@ from msgspec import UNSET
 
 from auditor.analysis.reconciliation.shapes.cluster_changes import list_client_commands, may_change_workload
 from auditor.analysis.reconciliation.shapes.known_shapes import list_unlisted_settings
+from auditor.analysis.reconciliation.shapes.mounted_programs import list_mounted_programs
 from auditor.analysis.rollouts.query_shapes import find_unlisted_query
 from auditor.readers.text.yaml import parse
 
@@ -57,6 +58,27 @@ def test_each_value_of_a_closed_part_must_be_listed(template, listed, unlisted):
 def test_a_container_may_run_only_listed_commands_of_a_cluster_client(container, count):
     [pod] = parse(f"kind: Pod\nspec: {{containers: [{{name: a, image: tools/kubectl, {container}}}]}}")
     assert len([*list_client_commands(pod)]) == count
+
+
+@pytest.mark.parametrize(
+    ("fields", "expected"),
+    [
+        ("command: [shop, /data/shop.db], workingDir: /data", []),
+        ("command: [/database/shop]", []),
+        ("command: [sh, /data/scripts/start.sh]", []),
+        ("command: [sh, -c, '. /data/env && exec shop']", []),
+        ("command: [./shop], workingDir: /data", ["/data/shop"]),
+        ("command: [sh, -c, 'sleep 1; exec /data/shop']", ["/data/shop"]),
+        ("command: [java, -jar, /data/shop.jar]", ["/data/shop.jar"]),
+        ("command: [tool]", ["/usr/bin/tool"]),
+    ],
+)
+def test_the_program_of_a_container_must_be_in_its_image_or_in_a_config_map(fields, expected):
+    mounts = "{name: a, mountPath: /data}, {name: a, mountPath: /usr/bin/tool}, {name: b, mountPath: /data/scripts/}"
+    volumes = "{name: a, emptyDir: {}}, {name: b, configMap: {name: b}}"
+    container = f"{{name: shop, image: acme/shop, volumeMounts: [{mounts}], {fields}}}"
+    [pod] = parse(f"kind: Pod\nspec: {{volumes: [{volumes}], containers: [{container}]}}")
+    assert [path for path, _ in list_mounted_programs(pod, bool)] == expected
 
 
 @pytest.mark.parametrize(

@@ -25,7 +25,7 @@ def name_kind(node: Node) -> str:
 
 def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn) -> Iterator[Unaccounted]:
     """Yield the first-party images of an object, and the object itself if it changes workloads or a schema."""
-    from auditor.analysis.reconciliation.shapes import cluster_changes, known_shapes
+    from auditor.analysis.reconciliation.shapes import cluster_changes, known_shapes, mounted_programs
 
     kind = name_kind(node)
     if is_listed("only_name_images", kind) or is_listed("deliveries", kind) or not node.text_at("apiVersion"):
@@ -49,6 +49,8 @@ def list_object_items(node: Node, namespace: str, locate: Locate, is_own: IsOwn)
             yield replace(describe(at), rule="setting", text=part, known=known)
     for program, script, at in cluster_changes.list_client_commands(node):
         yield replace(describe(at), rule="client", text=program, known=hash_content(script))
+    for path, at in mounted_programs.list_mounted_programs(node, is_own) if images else ():
+        yield replace(describe(at), rule="volume", text=at.text_at("name"), known=hash_content(path))
     for backend, at in cluster_changes.list_backends(kind, node):
         yield replace(describe(at), rule="bypass", text=backend, known=hash_node(node))
     if any(word in kind.lower() for word in ("migrat", "schema")) and not is_listed("other_schemas", kind):

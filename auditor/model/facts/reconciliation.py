@@ -7,7 +7,19 @@ from auditor.model.record import Fact
 ProofRule = Literal["checkout", "variable", "deletion", "package_command", "mutation"]
 """The rules for `shapes/signatures.yaml`."""
 ItemRule = (
-    Literal["image", "digest", "field", "object", "migration", "image_command", "setting", "client", "bypass", "query"]
+    Literal[
+        "image",
+        "digest",
+        "field",
+        "object",
+        "migration",
+        "image_command",
+        "setting",
+        "client",
+        "bypass",
+        "query",
+        "volume",
+    ]
     | ProofRule
 )
 UNACCOUNTED_CODE = "reconciliation.unaccounted"
@@ -33,7 +45,7 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     package of a signed image; `package_command`: an unknown command that can do so; `mutation`: a field that a policy
     sets in Pods; `setting`: a value that is not known to be safe; `client`: a command in a container that may change
     workloads; `bypass`: a route or job that uses the Service or Deployment of a rollout directly; `query`: an analysis
-    that may not measure the new release."""
+    that may not measure the new release; `volume`: a first-party container that starts a program from a volume."""
     kind: str
     """Kind of the object that contains it, or `kustomization`, `job` or `file`."""
     name: str

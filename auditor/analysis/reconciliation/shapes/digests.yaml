@@ -49,3 +49,9 @@ harmless_keys: [endpoints, maxReplicas, minReplicas, ports, replicas, scaleTarge
 
 # Kinds that run Pods, or control their rollout.
 workload_kinds: [Canary, DaemonSet, Deployment, Pod, ReplicaSet, Rollout, StatefulSet]
+
+# Programs that run the file in their first operand, as globs.
+interpreters: [ash, bash, bun, dash, dotnet, java, node, perl, php, python*, ruby, sh, zsh]
+
+# Folders in which a container finds a program without a path.
+program_folders: [/bin, /sbin, /usr/bin, /usr/local/bin, /usr/local/sbin, /usr/sbin]

@@ -35,7 +35,7 @@ def reconcile(
     for name, item in (*facts["unaccounted"].items(), *list_changed_workloads(facts["job"], scope)):
         if item.rule == "bypass":
             asked += shapes.list_bypassed(item)
-        elif item.rule in ("setting", "client"):
+        elif item.rule in ("setting", "client", "volume"):
             asked.append((name, item, shapes.list_gaps(name, item)))
         elif not accounts.covers(item):
             asked.append((name, item, list(list_gaps(name, item, facts, accounts.find_cause(item)))))

@@ -72,13 +72,18 @@ class Shapes:
         if item.rule == "setting":
             reason = f"{item.kind} `{item.name}` has a value in `{item.text}` that is not known to be safe."
             edit = CLOSED[item.text].mapping("closed")[item.text]
+        elif item.rule == "volume":
+            reason = (
+                f"{item.kind} `{item.name}` runs code from a volume in container `{item.text}`, which no digest covers."
+            )
+            edit = "Add the program to the image, and start it from there."
         else:
             reason = f"{item.kind} `{item.name}` runs `{item.text}` with a command that may change a workload."
             edit = "Change workloads only through their manifests, and remove this command."
         return build_gaps(item, reason, (Answer(type="edit", text=edit),), self._list_affected(identity, item))
 
     def _list_affected(self, identity: str, item: Unaccounted) -> Iterator[tuple[str, str]]:
-        lists = CLOSED.get(item.text)
+        lists = CLOSED[item.text] if item.rule == "setting" else None
         paths = [join_id(name, "unaccounted") for name in list_charts(item, self._facts) if name in self._charts]
         kinds = ("chart.given_digest", "chart.objects") if paths else ("workload.containers", "workload.rolled_out")
         is_general = item.text == "argocd-cm" and bool(self._charts or self._facts["workload"])
