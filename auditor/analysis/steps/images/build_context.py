@@ -26,7 +26,7 @@ def find_other_code(sources: Iterable[str], at: At) -> OtherCommit | UnsetType:
     for source in map(remove_marks, sources):
         if source == "-" or (_ADDRESS.search(source) and not _KNOWN_ADDRESS.fullmatch(source)):
             name = "/dev/stdin" if source == "-" else describe_address("code", source, at).name
-            return OtherCommit(name=name, certain=False, at=at)
+            return OtherCommit(name=name.replace("#", "@"), certain=False, at=at)  # `#` separates the parts of an ID
     return UNSET
 
 
