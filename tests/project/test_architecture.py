@@ -265,6 +265,7 @@ IMPORTS = {
     "collectors.kubernetes.(admission|builtin|connaisseur|gitops|release_values|kyverno|live|matching|people|sigstore)": "",
     "collectors.kubernetes.(builtin|kyverno|sigstore).(__init__|controller|kinds|installation)": "manifests kustomize",
     "collectors.kubernetes.manifests.(chart_objects|chart_values|engine_charts|installing)": "",
+    "collectors.kubernetes.people.(__init__|argo_roles)": "manifests kustomize",
     "collectors.terraform": "terraform",
     r"collectors.(__init__|\w+.__init__|repository|schedule)": "all",
     "collectors.((github_actions|gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
