@@ -429,6 +429,8 @@ class Build(Record, frozen=True, kw_only=True):
     """Whether the image is pushed to a registry."""
     platforms: list[str] = []
     """Target platforms, such as `linux/arm64`. Empty if none are specified."""
+    is_index: bool | UnsetType = UNSET
+    """`true` if the image is known to be an index: it has several platforms, or attestations of Buildx."""
     context: str | UnsetType = UNSET
     """Build context, as a path from the root of the job's repository; `.` for the root. Missing if it is unknown or no
     folder of this repository."""
@@ -481,6 +483,8 @@ class Publish(Record, frozen=True, kw_only=True):
     """Whether the job creates a multi-platform image from several images. It has a digest of its own."""
     rewritten_by: str | UnsetType = UNSET
     """For a copy that can get another digest than its source: the command, such as `skopeo copy`. Missing otherwise."""
+    prefers_index: bool | UnsetType = UNSET
+    """`true` for a copy that keeps the digest only if its source is an index. Missing otherwise."""
     copied_proofs: list[SignatureFormat] | UnsetType = UNSET
     """For a copy from another repository: formats of the signatures and attestations that are copied too. Missing if
     this is unknown."""

@@ -362,6 +362,29 @@ def test_a_release_must_keep_the_signed_digest(tmp_path, command, tools, expecte
     assert len(questions(report)) == (expected == "unknown")
 
 
+@pytest.mark.parametrize(
+    ("inputs", "option", "expected"),
+    [
+        ("sbom: false", "", "pass"),
+        ("provenance: mode=max", "", "pass"),
+        ("provenance: false", "", "unknown"),
+        ("provenance: '${{ vars.PROVENANCE }}'", "", "unknown"),
+        ("attests: 'type=provenance,disabled=true'", "", "unknown"),
+        ("provenance: false", "--prefer-index=false", "pass"),
+        ("provenance: false, sbom: true", "", "pass"),
+        ("provenance: false, platforms: 'linux/amd64,linux/arm64'", "", "pass"),
+    ],
+)
+def test_buildx_keeps_only_the_digest_of_an_index_by_default(tmp_path, inputs, option, expected):
+    files = release(build=f'docker buildx imagetools create {option} -t {IMAGE}:1.4.0 "$BUILT"')
+    report = audit(
+        tmp_path, {name: text.replace("push: true", f"push: true, {inputs}") for name, text in files.items()}
+    )
+    assert status(report, "signatures.release_signs_digest") == {expected}
+    fixes = [question.answers[0].text for question in questions(report)]
+    assert ["--prefer-index=false" in fix for fix in fixes] == ([True] if expected == "unknown" else [])
+
+
 @pytest.mark.parametrize(("target", "expected"), [("prod", "unknown"), ("stage", "pass")])
 def test_a_command_in_another_namespace_counts_if_it_names_production(tmp_path, target, expected):
     container = f"{{name: a, image: 'a/b:1', command: [kubectl, -n, {target}, set, image, deploy/shop, a=b]}}"

@@ -47,6 +47,7 @@ def record_builds(
     pushes: bool,
     platforms: str = "",
     by_digest: bool = False,
+    is_index: bool = False,
     folder: str | Mapping[str, str] = "",
     sources: Sequence[str] = (),
 ) -> None:
@@ -71,6 +72,7 @@ def record_builds(
             pushes=pushes,
             defaulted=is_reference(image) and image in names,
             platforms=platforms,
+            is_index=is_index,
             folder=folder if isinstance(folder, str) else folder.get(image, ""),
             start=command.folder,
             sources=sources,
@@ -117,6 +119,7 @@ def record_build(
     digest: str = "",
     declared: str = "",
     platforms: str = "",
+    is_index: bool = False,
     folder: str = "",
     start: str | None = "",
     sources: Sequence[str] = (),
@@ -133,6 +136,7 @@ def record_build(
             tags=shown_tags,
             pushes=pushes and not _LOCAL_REGISTRY.match(image),
             platforms=platform_list,
+            is_index=is_index or len(platform_list) > 1 or UNSET,
             context=locate_context(folder, start, context),
             other_commit=find_other_code([folder, *sources], at),
             digest_output=digest,
@@ -159,6 +163,7 @@ def record_publication(
     scans: tuple[At, ...] = (),
     proofs: list[SignatureFormat] | UnsetType = UNSET,
     rewritten_by: str = "",
+    prefers_index: bool = False,
 ) -> None:
     if _LOCAL_REGISTRY.match(image):
         return
@@ -177,6 +182,7 @@ def record_publication(
         source=source,
         joined=joined,
         rewritten_by=rewritten_by or UNSET,
+        prefers_index=prefers_index or UNSET,
         copied_proofs=UNSET if joined or split(source.text)[0] == remove_marks(image) else proofs,
         follows=list(dict.fromkeys(earlier)),
         at=at,
@@ -266,9 +272,10 @@ def record_copy(
     joined: bool = False,
     proofs: list[SignatureFormat] | UnsetType = UNSET,
     rewritten_by: str = "",
+    prefers_index: bool = False,
 ) -> None:
     """Record that an image is copied between or inside registries. `joined`: it is one of several sources. `proofs`:
-    the formats of the signatures and attestations that are copied too. `rewritten_by`: as in `Publish`."""
+    the formats of the signatures and attestations that are copied too. The other options are as in `Publish`."""
     name, tag, digest = split(reference)
     if digest and not tag:
         return
@@ -284,4 +291,5 @@ def record_copy(
         joined=joined,
         proofs=proofs,
         rewritten_by=rewritten_by,
+        prefers_index=prefers_index,
     )

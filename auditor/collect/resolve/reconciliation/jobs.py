@@ -14,6 +14,10 @@ from auditor.model.facts.actions import UnknownCommand
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.reconciliation import ItemRule, Unaccounted
 from auditor.model.place import At
+from auditor.readers.text.images import split
+
+WRAPPING_COPY = "imagetools create"
+"""The text of the item for a copy that may wrap its image in a new index."""
 
 
 def list_job_items(jobs: Mapping[str, Job], scope: Scope, *, has_migrations: bool) -> Iterator[tuple[str, Unaccounted]]:
@@ -28,6 +32,7 @@ def list_job_items(jobs: Mapping[str, Job], scope: Scope, *, has_migrations: boo
             items += _list_migrations(job, has_migrations=has_migrations)
         if job.pipeline in signed:  # without a signature, no digest has to be kept
             items += _list_image_commands(job, signed[job.pipeline])
+            items += _list_wrapping_copies(job, jobs)
         yield from identify_items(f"{identity}/", (replace(item, job=identity) for item in items))
 
 
@@ -59,6 +64,21 @@ def _list_migrations(job: Job, *, has_migrations: bool) -> Iterator[Unaccounted]
         has_access = has_migrations and unknown.has_database_login and not is_harmless(unknown.command.split() or ["-"])
         if unknown.at not in evaluated and (has_access or any(list_schema_commands(unknown.command))):
             yield _describe_unknown("migration", job, unknown)
+
+
+def _list_wrapping_copies(job: Job, jobs: Mapping[str, Job]) -> Iterator[Unaccounted]:
+    """Yield the copies that keep only the digest of an index, unless the pipeline is known to push one."""
+    for copy in job.publishes or ():
+        if not copy.prefers_index or copy.rewritten_by or copy.for_stage:
+            continue
+        pipeline = [each for each in jobs.values() if each.pipeline == job.pipeline]
+        if any(sign.target.kind == "promotion" for each in pipeline for sign in each.signs or ()):
+            continue  # the pipeline signs the digest that results from copying
+        names = {copy.image, split(copy.source.text)[0]}
+        is_joined = any(other.joined and other.image in names for each in pipeline for other in each.publishes or ())
+        builds = (build for each in pipeline for build in each.builds or () if build.pushes and build.image in names)
+        if not is_joined and not all(build.is_index for build in builds):
+            yield replace(_describe("image_command", job, WRAPPING_COPY, copy.at), is_known=True)
 
 
 def _list_image_commands(job: Job, images: set[str]) -> Iterator[Unaccounted]:

@@ -6,6 +6,7 @@ from typing import Any, get_args
 from msgspec.structs import replace
 
 from auditor.collect.resolve.reconciliation.accounting import list_charts
+from auditor.collect.resolve.reconciliation.jobs import WRAPPING_COPY
 from auditor.collect.resolve.reconciliation.proofs import ask_about_proof, list_affected_proofs
 from auditor.model.facts.reconciliation import QUESTION, UNACCOUNTED_CODE, ProofRule, Unaccounted
 from auditor.model.gap import Gap, gap_at
@@ -92,6 +93,8 @@ def _ask_about_job(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
             "Copy the image with a command that keeps its digest, such as `crane copy` or `skopeo copy --all`. "
             "Set annotations and labels in the build."
         )
+        if item.text == WRAPPING_COPY:
+            edit = "Add `--prefer-index=false`, so that Buildx does not wrap a single manifest in a new index."
         reason = f"{subject}, which can give the image another digest than the signed one."
         describe = Answer(
             type="tool",

@@ -41,9 +41,10 @@ def build_and_push(step: ActionStep) -> None:
         ("--tag", tags),
         ("--output", destinations),
         *((f"--{name}", step.value(f"{name}s").splitlines()) for name in ("build-arg", "build-context")),
+        ("--attest", step.value("attests").splitlines()),
         ("--cache-to", step.value("cache-to").splitlines()),
         ("--platform", [",".join(step.items("platforms"))]),
-        *((f"--{name}", [step.value(name)]) for name in ("call", "file", "target")),
+        *((f"--{name}", [step.value(name)]) for name in ("call", "file", "provenance", "sbom", "target")),
     ):
         words += [word for value in values if value.strip() for word in (option, value.strip())]
     # If `tags` is set but results in no tag, the action fails before it pushes anything.
@@ -102,6 +103,7 @@ def bake(step: ActionStep) -> None:
     )
     if tags or not pushes:
         words = ["docker", "buildx", "build", *(word for tag in tags for word in ("--tag", tag))]
+        words += [f"--{name}={step.value(name)}" for name in ("provenance", "sbom") if step.value(name)]
         images.docker(step.command([*words, "--push"] if pushes else words), step.context)
     else:
         folder = step.first_value("workdir", "source")

@@ -69,9 +69,12 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         joined = len(sources) > 1 or any("@sha256:*" in source or "%s" in source for source in sources)
         is_changed = arguments.has("--annotation", "--append", "--platform") and not joined  # each makes a new index
         rewriter = "docker buildx imagetools create" if is_changed else ""
+        wraps = not (joined or arguments.is_off("--prefer-index"))
         for tag in tags if not arguments.is_on("--dry-run") else []:
             source = sources[0] if sources else ""
-            record_copy(command, source, tag, context, joined=joined, proofs=[], rewritten_by=rewriter)
+            record_copy(
+                command, source, tag, context, joined=joined, proofs=[], rewritten_by=rewriter, prefers_index=wraps
+            )
     elif verb == "buildx bake" and "--push" in operands and "--print" not in operands:
         _bake(command, operands, context)
     elif verb in {"manifest create", "manifest add", "manifest push"}:
@@ -165,6 +168,15 @@ def _find_folder(command: Command, arguments: options.Options) -> str:
     return "" if "=" in last or (len(operands) > 1 and is_value) else last
 
 
+def _has_attestations(command: Command, arguments: options.Options) -> bool:
+    """Return whether a build is known to attach attestations, for which Buildx pushes an index."""
+    chosen = arguments.all("--attest", "--provenance", "--sbom")
+    if any(value == "true" or value.startswith(("mode=", "type=")) for value in chosen if "disabled" not in value):
+        return True
+    is_changed = arguments.has("--attest", "--provenance") or command.variable("BUILDX_NO_DEFAULT_ATTESTATIONS")
+    return "buildx" in command.words and not is_changed
+
+
 def _build(command: Command, words: list[str], context: JobContext, folder: str) -> None:
     arguments = options.parse(words, _BUILD)
     output = ",".join(arguments.all("-o", "--output")).replace('"', "")
@@ -193,6 +205,7 @@ def _build(command: Command, words: list[str], context: JobContext, folder: str)
         pushes=push,
         platforms=",".join(arguments.all("--platform")),
         by_digest="push-by-digest=true" in output,
+        is_index=push and _has_attestations(command, arguments),
         folder=folder or _find_folder(command, arguments),
         sources=[*arguments.positional[-1:], *(each.partition("=")[2] for each in arguments.all("--build-context"))],
     )
