@@ -86,7 +86,7 @@ def inspect_chart(
     _record_rendering(planned, prepared, digest, containers, context)
 
     objects = _read_objects(planned, chart, final_output, containers, owner, document, context)
-    result = replace(objects, digest=digest, containers=containers)
+    result = replace(objects, digest=digest, containers=containers, overridden_images=list(overridden_images))
 
     if missing_dependencies:
         may_be_first_party = not only_third_party(request, missing_dependencies, owner)

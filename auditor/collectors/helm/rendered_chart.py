@@ -20,6 +20,8 @@ class RenderedChart(Struct):
     digest: str = ""
     """The image digest that was set for the rendering."""
     containers: list[ChartContainer] | None = None
+    overridden_images: list[str] = []
+    """The images that a post-renderer sets."""
     objects: list[RenderedObject] | None = None
     switches: list[str] | None = None
     needs: list[str] | None = None

@@ -123,6 +123,8 @@ class Delivery(Fact, frozen=True, kw_only=True):
     """Whether it names a chart, which can be in a registry."""
     disabled_hooks: At | UnsetType = UNSET
     """Location of `upgrade.disableHooks` if a HelmRelease upgrades without the hooks of its chart."""
+    needs_new_version: bool | UnsetType = UNSET
+    """`true` if Flux packages the chart in a folder again only when its `version` changes. Missing otherwise."""
     workloads: list[str] | UnsetType = UNSET
     """For a delivery in a running cluster: IDs of the production workloads that it applies, in any cluster."""
 

@@ -19,6 +19,7 @@ ItemRule = (
         "bypass",
         "query",
         "volume",
+        "chart_version",
     ]
     | ProofRule
 )
@@ -45,7 +46,8 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     package of a signed image; `package_command`: an unknown command that can do so; `mutation`: a field that a policy
     sets in Pods; `setting`: a value that is not known to be safe; `client`: a command in a container that may change
     workloads; `bypass`: a route or job that uses the Service or Deployment of a rollout directly; `query`: an analysis
-    that may not measure the new release; `volume`: a first-party container that starts a program from a volume."""
+    that may not measure the new release; `volume`: a first-party container that starts a program from a volume;
+    `chart_version`: a digest in the files of a chart that Flux packages only for a new version."""
     kind: str
     """Kind of the object that contains it, or `kustomization`, `job` or `file`."""
     name: str

@@ -95,6 +95,40 @@ def test_an_evaluated_or_harmless_item_keeps_the_pass(tmp_path, files):
     assert (mark(report, "digests"), questions(report)) == ("pass", [])
 
 
+DIGEST, NEWER = (f"{{image: {{digest: 'sha256:{digit * 64}'}}}}" for digit in "ab")
+POST_RENDERER = f"postRenderers: [{{kustomize: {{images: [{{name: {IMAGE}, digest: 'sha256:{'b' * 64}'}}]}}}}]"
+
+
+@pytest.mark.helm
+@pytest.mark.parametrize(
+    ("defaults", "chart", "fields", "expected"),
+    [
+        (DIGEST, "", "", "unknown"),
+        (DIGEST, "reconcileStrategy: ChartVersion", "values: {replicas: 2}", "unknown"),
+        ("{image: {digest: ''}}", "valuesFiles: [chart/values.yaml, chart/prod.yaml]", "", "unknown"),
+        (DIGEST, "reconcileStrategy: Revision", "", "pass"),
+        (DIGEST, "", f"values: {NEWER}", "pass"),
+        (DIGEST, "", POST_RENDERER, "pass"),
+    ],
+    ids=["defaults", "other values", "values files", "revision", "values", "post renderer"],
+)
+def test_flux_must_apply_a_digest_without_a_new_version_of_the_chart(tmp_path, defaults, chart, fields, expected):
+    source = "sourceRef: {kind: GitRepository, name: shop}"
+    spec = f"{{chart: {{spec: {{chart: ./chart, {source}, {chart}}}}}, {fields}}}"
+    repository = manifest("source.toolkit.fluxcd.io/v1/GitRepository", "{url: 'https://github.com/acme/shop.git'}")
+    files = {
+        "app/shop.yaml": "",
+        "argocd/shop.yaml": "",
+        "clusters/prod/shop.yaml": f"{repository}---\n{manifest('helm.toolkit.fluxcd.io/v2/HelmRelease', spec)}",
+        "chart/Chart.yaml": "{apiVersion: v2, name: shop, version: 1.0.0}",
+        "chart/values.yaml": defaults,
+        "chart/prod.yaml": NEWER,
+        "chart/templates/shop.yaml": deployment(image=IMAGE + "@{{ .Values.image.digest }}"),
+    }
+    report = audit(tmp_path, files)
+    assert (mark(report, "digests"), len(questions(report))) == (expected, expected == "unknown")
+
+
 def test_check_reports_only_a_new_item(tmp_path):
     widget = other(WIDGET, f"{{image: '{IMAGE}:1'}}")
     sides = {"without": {}, "with": widget, "released": other(WIDGET, f"{{image: '{IMAGE}:2'}}")}

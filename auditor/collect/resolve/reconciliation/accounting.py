@@ -61,6 +61,9 @@ class Accounts:
                 return not (has_chart or item.workloads or item.has_policies)
             if has_chart:  # its output has items of its own, without the values that it does not use
                 return True
+        if item.rule == "chart_version":
+            deliveries = (each for each in self._facts["delivery"].values() if each.result == "production")
+            return not any(each.needs_new_version and each.chart == resource_id(item.chart) for each in deliveries)
         if item.rule == "image":
             return self._covers_image(item)
         if item.rule == "migration" and (item.kind == "file" or item.is_setting):

@@ -127,6 +127,14 @@ def _ask_about_object(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
         reason = f"{subject} needs the digest in `{item.text}`, but only auditor.yaml sets it, and not its delivery."
         edit = f"Set `{item.text}` in the values of its Application or HelmRelease."
         return reason, (Answer(type="edit", text=edit), READ_CLUSTER)
+    if item.rule == "chart_version":
+        reason = (
+            f"{subject} has a digest in its own files, but Flux applies them only when the chart's version changes."
+        )
+        edit = (
+            "Set `spec.chart.spec.reconcileStrategy: Revision` in its HelmRelease, or move the digest to `spec.values`."
+        )
+        return reason, (Answer(type="edit", text=edit), READ_CLUSTER)
     if item.rule == "field":
         reason = f"{subject} has `{item.text}`, which is not evaluated, and can change the images that production runs."
         return reason, (

@@ -260,8 +260,15 @@ def describe_delivery(source: AppliedSource, result: DeliveryResult, rule: str) 
         rule=rule,
         has_chart=source.by.kind == "HelmRelease" or bool(source.release.chart and not source.path),
         disabled_hooks=source.by.at(switch) if switch is not None and switch.text.lower() == "true" else UNSET,
+        needs_new_version=_needs_new_version(source) or UNSET,
     )
 
 
 def _identify(obj: Object) -> tuple[At, str, str]:
     return obj.at(), obj.namespace, obj.name
+
+
+def _needs_new_version(source: AppliedSource) -> bool:
+    # upstream: fluxcd/source-controller docs/spec/v1/helmcharts.md, since 1.3
+    strategy = source.node.text_at("chart", "spec", "reconcileStrategy")
+    return source.by.kind == "HelmRelease" and bool(source.path) and strategy != "Revision"

@@ -60,21 +60,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         context.actions.local_images[operands[1]] = context.actions.local_images.get(operands[0], operands[0])
         context.actions.current[TAG_SOURCE + operands[1]] = operands[0]
     elif verb == "buildx imagetools" and operands[:1] == ["create"]:
-        arguments = options.parse(operands[1:], find_options("docker", "imagetools"))
-        context.actions.digest_files |= dict.fromkeys(arguments.all("--metadata-file"), "promotion")
-        sources, tags = arguments.positional, arguments.all("-t", "--tag")
-        if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
-            tags, sources = [f"{UNNAMED_IMAGE}:${{options}}"], sources[1:]
-        # The documentation of Docker inserts the digests with `$(printf 'NAME@sha256:%s ' *)`.
-        joined = len(sources) > 1 or any("@sha256:*" in source or "%s" in source for source in sources)
-        is_changed = arguments.has("--annotation", "--append", "--platform") and not joined  # each makes a new index
-        rewriter = "docker buildx imagetools create" if is_changed else ""
-        wraps = not (joined or arguments.is_off("--prefer-index"))
-        for tag in tags if not arguments.is_on("--dry-run") else []:
-            source = sources[0] if sources else ""
-            record_copy(
-                command, source, tag, context, joined=joined, proofs=[], rewritten_by=rewriter, prefers_index=wraps
-            )
+        _create_image(command, operands[1:], context)
     elif verb == "buildx bake" and "--push" in operands and "--print" not in operands:
         _bake(command, operands, context)
     elif verb in {"manifest create", "manifest add", "manifest push"}:
@@ -93,6 +79,23 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
         text = f"{command.name} {verb} {' '.join(operands[:2])}"
         message = f"the target of `{text}` is not specified in the pipeline"
         context.add_unknown_effect(message, command.at, text, "containers")
+
+
+def _create_image(command: Command, words: list[str], context: JobContext) -> None:
+    """Record `buildx imagetools create`, which copies an image or joins several."""
+    arguments = options.parse(words, find_options("docker", "imagetools"))
+    context.actions.digest_files |= dict.fromkeys(arguments.all("--metadata-file"), "promotion")
+    sources, tags = arguments.positional, arguments.all("-t", "--tag")
+    if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
+        tags, sources = [f"{UNNAMED_IMAGE}:${{options}}"], sources[1:]
+    # The documentation of Docker inserts the digests with `$(printf 'NAME@sha256:%s ' *)`.
+    joined = len(sources) > 1 or any("@sha256:*" in source or "%s" in source for source in sources)
+    is_changed = arguments.has("--annotation", "--append", "--platform") and not joined  # each makes a new index
+    rewriter = "docker buildx imagetools create" if is_changed else ""
+    wraps = not (joined or arguments.is_off("--prefer-index"))
+    for tag in tags if not arguments.is_on("--dry-run") else []:
+        source = sources[0] if sources else ""
+        record_copy(command, source, tag, context, joined=joined, proofs=[], rewritten_by=rewriter, prefers_index=wraps)
 
 
 def _manifest(command: Command, verb: str, words: list[str], context: JobContext) -> None:
