@@ -11,7 +11,7 @@ from auditor.analysis.rollouts.measurements import (
     find_other_environments,
     search_error_limit,
 )
-from auditor.analysis.rollouts.metrics import find_placeholder
+from auditor.analysis.rollouts.metrics import add_query_hash, find_placeholder
 from auditor.analysis.rollouts.queries import result_range
 from auditor.analysis.rollouts.query_shapes import find_unlisted_query
 from auditor.analysis.rollouts.refusals import CANARY_RULES
@@ -164,10 +164,11 @@ def _build_metric(node: Node, item: Item, settings: Node | None) -> Metric:
     )
     query = settings.text_at("query") if settings is not None else ""
     provider = text_of(settings, "provider", "type") or "prometheus"
-    return Metric(
+    unlisted = find_unlisted_query(provider, [query]) if query else UNSET
+    metric = Metric(
         name=name,
-        provider=source,
-        unlisted=find_unlisted_query(provider, [query]) if query else UNSET,
+        provider=provider if unlisted == "provider" else source,
+        unlisted=unlisted,
         harmless=_why_never_fails(node, name, query),
         placeholder=find_placeholder(settings, {}),
         namespaces=find_namespaces(query),
@@ -175,6 +176,7 @@ def _build_metric(node: Node, item: Item, settings: Node | None) -> Metric:
         error_limit=_find_error_limit(node, name, query),
         at=item.at(node),
     )
+    return add_query_hash(metric, settings, {})
 
 
 def _find_error_limit(node: Node, name: str, query: str) -> int | UnsetType:
@@ -235,10 +237,11 @@ def _build_webhook(node: Node, item: Item) -> Metric:
     harmless = (
         ["the load tester runs the command in the background and ignores its result"] if runs_in_background else []
     )
-    return Metric(
+    metric = Metric(
         name=node.text_at("name") or "(unnamed)",
         provider="webhook",
         harmless=harmless,
         unlisted="provider",
         at=item.at(node),
     )
+    return add_query_hash(metric, node, {})

@@ -5,7 +5,10 @@ import re
 from collections.abc import Mapping
 
 from msgspec import UNSET, UnsetType
+from msgspec.structs import replace
 
+from auditor.analysis.reconciliation.exemptions import hash_content
+from auditor.analysis.reconciliation.texts import walk
 from auditor.analysis.rollouts import find_node
 from auditor.analysis.rollouts.constant_conditions import constant_value
 from auditor.analysis.rollouts.measurements import find_error_limit, find_namespaces, find_other_environments
@@ -112,7 +115,15 @@ def build_metric(
         unlisted=find_unlisted_query(provider, [fill_arguments(each, arguments) for each in queries]),
         at=defects.item.at(node),
     )
-    return result, duration
+    return add_query_hash(result, settings, arguments), duration
+
+
+def add_query_hash(metric: Metric, settings: Node | None, arguments: Arguments) -> Metric:
+    """Return a metric with a hash if its shape is unlisted, so that a change of its query ends a confirmation."""
+    if not metric.unlisted or settings is None:
+        return metric
+    lines = (f"{key}={fill_arguments(node.text, arguments)}" for key, node in walk(settings, ()))
+    return replace(metric, query_hash=hash_content("\n".join(sorted(lines))))
 
 
 def _is_successful(node: Node, arguments: Arguments, value: float) -> bool | None:

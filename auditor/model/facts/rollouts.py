@@ -91,6 +91,8 @@ class Metric(Record, frozen=True, kw_only=True):
     error_limit: int | UnsetType = UNSET
     """Highest percentage of responses with a status 5xx with which a measurement succeeds, rounded up. Missing if the
     metric is not recognized as an error rate or a success rate."""
+    query_hash: str | UnsetType = UNSET
+    """Hash of its query and the settings of its provider, which can contain secrets. Missing if its shape is known."""
     unlisted: UnlistedQuery | UnsetType = UNSET
     """Why it may not measure the new release: its `provider` has no known queries, the `syntax` of its query is unknown,
     it selects only `other_pods`, or a `construct` such as `offset` can hide the present. Missing if its shape is known."""
