@@ -46,6 +46,21 @@ def test_each_value_of_a_closed_part_must_be_listed(template, listed, unlisted):
 
 
 @pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        ("spec: {syncPolicy: {syncOptions: [Validate=false, Force=true]}}", "Force=true"),
+        (IGNORED % "Rollout, jsonPointers: [/spec]", "Rollout.jsonPointers=/spec"),
+        ("argocd-cm: {resource.exclusions: [{kinds: [Policy]}]}", "resource.exclusions.kinds=Policy"),
+        ("argocd-cm: {plugin.token: x7Kq}", "plugin.token"),
+        (HELM % "parameters: [{name: a, value: x7Kq$A}]", ""),
+    ],
+)
+def test_an_unlisted_setting_is_named_without_a_value_that_can_be_secret(text, name):
+    [(found, _, _)] = list_unlisted_settings(parse(text)[0])
+    assert found.partition(" ")[2] == name
+
+
+@pytest.mark.parametrize(
     ("container", "count"),
     [
         ("command: [kubectl, -n, prod, wait, job/migrate]", 0),

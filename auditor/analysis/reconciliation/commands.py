@@ -9,6 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.reconciliation.shapes import migrations as shapes
+from auditor.analysis.reconciliation.shapes.cluster_changes import only_manages_objects
 from auditor.analysis.steps.commands import launchers
 from auditor.analysis.steps.commands.declared_matches import find_match
 from auditor.analysis.steps.commands.migrations import migrations
@@ -37,6 +38,7 @@ class Step(Struct, frozen=True):
     effect: Effect
     text: str
     at: At
+    is_unparsed: bool = False
 
     @property
     def outline(self) -> str:
@@ -77,8 +79,8 @@ def list_steps(start: Start, workspace: Workspace) -> Iterator[Step]:
     state.repository = Repository(read_file=workspace.task_file, find_launched=find_launched)
     try:
         run(_DEFAULT.sub(r"${\1}", start.script.text), state)
-    except ShellError, Unreadable:
-        yield Step("unknown", start.script.text, start.script.locate(0))
+    except (ShellError, Unreadable) as error:
+        yield Step("unknown", start.script.text, start.script.locate(0), is_unparsed=isinstance(error, ShellError))
         return
     unread = [Command(words=text.split() or ["sh"], at=at) for _, at, text, _ in state.unread]
     scripts = (path for path in state.sourced_files if path.endswith(".sh"))  # other files have only variables
@@ -130,7 +132,7 @@ def _find_effect(command: Command, start: Start, context: JobContext) -> Effect 
         if match.call.rule.effect != "migrate":
             return None
         return "forward" if match.call.holds(match.call.rule.forward) else "unknown"
-    return None if shapes.is_harmless(command.words) else "unknown"
+    return None if shapes.is_harmless(command.words) or only_manages_objects(command.words) else "unknown"
 
 
 def _is_application(command: Command, start: Start, *, is_final: bool) -> bool:

@@ -5,6 +5,7 @@ import posixpath
 import shlex
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -14,13 +15,17 @@ from auditor.analysis.kubernetes.container_migrations import read_script
 from auditor.analysis.kubernetes.hooks import is_skipped
 from auditor.analysis.reconciliation.exemptions import hash_content
 from auditor.analysis.reconciliation.settings import list_in_variables
-from auditor.analysis.reconciliation.shapes.migrations import list_schema_commands
+from auditor.analysis.reconciliation.shapes.cluster_changes import only_manages_objects
+from auditor.analysis.reconciliation.shapes.migrations import is_harmless, list_schema_commands
 from auditor.analysis.reconciliation.texts import walk
 from auditor.evidence.context import CollectContext
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.model.place import At
 from auditor.readers.text.images import split
 from auditor.readers.text.yaml import Node
+
+if TYPE_CHECKING:
+    from auditor.analysis.reconciliation.commands import Step
 
 _INLINE, _MOUNTED = At(source="", line=0), At(source="", line=1)
 
@@ -73,19 +78,24 @@ def list_container_items(
             named = list(list_schema_commands(" ".join(word.text for word in words)))
             if not (named or (has_access and (words or is_step))):
                 continue
-            script = read_script(part) or shlex.join([split(image)[0].rpartition("/")[2], *part.texts_at("args")])
+            program = split(image)[0].rpartition("/")[2]
+            # Without `command`, the image of a listed program starts this program.
+            is_listed = not around.is_own(image) and (is_harmless([program]) or only_manages_objects([program]))
+            script = read_script(part, program.__eq__ if is_listed else None)
+            script = script or shlex.join([program, *part.texts_at("args")])
             is_application = not (is_step or is_hook) or not has_access
             migrates, unknown = _evaluate(script, mounts, files, around.context, is_application=is_application)
             if migrates or unknown:
                 # Confirmations cover the named commands as they are written.
-                added = [text for text, _ in unknown if not (named and any(list_schema_commands(text)))]
+                added = [each.text for each in unknown if not (named and any(list_schema_commands(each.text)))]
                 yield replace(
                     item,
                     at=locate(words[0] if words else container),
                     text=container.text_at("name"),
                     known=hash_content("\n".join([*named, *added])),
                     is_hook=is_hook,
-                    command=unknown[0][1] if unknown else "",
+                    command=unknown[0].outline if unknown else "",
+                    is_unparsed=any(each.is_unparsed for each in unknown),
                     images=[] if named or migrates or not around.is_own(image) else [split(image)[0]],
                 )
         for setting, value, _ in list_in_variables([*_list_variables(container, around), *files.items()]):
@@ -94,8 +104,8 @@ def list_container_items(
 
 def _evaluate(
     script: str, mounts: tuple[str, ...], files: Mapping[str, str], context: CollectContext, *, is_application: bool
-) -> tuple[bool, list[tuple[str, str]]]:
-    """Return whether a script runs a migration tool, and the text and outline of each command that no control reads."""
+) -> tuple[bool, list[Step]]:
+    """Return whether a script runs a migration tool, and each command that no control reads."""
     from auditor.analysis.reconciliation.commands import Start, list_steps
     from auditor.analysis.steps.files.workspace import Workspace
     from auditor.readers.shell.state import Script
@@ -108,7 +118,7 @@ def _evaluate(
     start = Start(Script(script, lambda _: _INLINE), find_script, is_application, mounts=mounts, files=files)
     steps = list(list_steps(start, Workspace((Path(os.devnull),), context)))  # the files of the image are not read
     unknown = [each for each in steps if each.effect == "unknown" or each.at == _MOUNTED]
-    return len(unknown) < len(steps), [(each.text, each.outline) for each in unknown]
+    return len(unknown) < len(steps), unknown
 
 
 def _list_containers(root: Node) -> Iterator[tuple[str, Node, Node]]:

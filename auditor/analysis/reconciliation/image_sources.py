@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.reconciliation import settings
 from auditor.analysis.reconciliation.exemptions import hash_content
+from auditor.analysis.reconciliation.shapes.migrations import list_schema_commands
 from auditor.analysis.vocabulary.stages import names_production
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.facts.reconciliation import Unaccounted
@@ -23,6 +24,7 @@ if TYPE_CHECKING:
 
 _DOCKERFILE = re.compile(r"(?i)(?:[\w.-]+\.)?(?:docker|container)file(?:[.-](?!dockerignore$|md$)[\w.-]+)?")
 _NOT_DEPLOYED = re.compile(r"(?:^|/)(?:\.[^/]+|docs?|e2e|examples?|fixtures|testdata|tests?)/")
+_BASE_SCRIPT = re.compile(r"(?:/(?:[\w.-]+/)*)?[\w-]+\.sh")
 _VARIABLE = re.compile(r"""(?:^|\s)(\w+)(?:=|\s+(?=[^=]*$))("[^"]*"|\S*)""")
 
 
@@ -79,6 +81,18 @@ def _list_images(text: str) -> Iterator[list[Instruction]]:
             yield inherited[stage.name]
 
 
+def _skip_base_script(script: str, instructions: list[Instruction], paths: Sequence[str]) -> str:
+    """Return the command that an entry script of the base image starts. Without one, this script is the application."""
+    program, _, rest = script.partition(" ")
+    name = posixpath.basename(program)
+    if not _BASE_SCRIPT.fullmatch(program) or any(list_schema_commands(name)) or name in map(posixpath.basename, paths):
+        return script
+    written = [each.arguments for each in instructions if each.name in {"ADD", "COPY", "RUN", "WORKDIR"}]
+    if any(name in text or program.startswith(text.rpartition(" ")[2].strip('["]')) for text in written):
+        return script
+    return rest if re.match(r"[\w./]", rest) else f"{program.removesuffix('.sh')} {rest}"
+
+
 def _list_unknown(
     script: str, item: Unaccounted, instructions: list[Instruction], paths: Sequence[str], workspace: Workspace
 ) -> Iterator[Unaccounted]:
@@ -101,7 +115,8 @@ def _list_unknown(
             return next(filter(None, map(workspace.script, [*copied, *(near if len(near) == 1 else ())])), None)
         return None
 
+    script = _skip_base_script(script, instructions, paths)
     start = Start(Script(script, lambda _: item.at), find_script, is_application=True, folder=folder)
     if steps := [each for each in list_steps(start, workspace) if each.effect != "forward"]:
         known = hash_content("\n".join(each.text for each in steps))
-        yield replace(item, at=steps[0].at, command=steps[0].outline, known=known)
+        yield replace(item, at=steps[0].at, command=steps[0].outline, known=known, is_unparsed=steps[0].is_unparsed)

@@ -64,7 +64,7 @@ def identify_items(prefix: str, items: Iterable[Unaccounted]) -> Iterator[tuple[
     found: dict[str, list[Unaccounted]] = {}
     for item in items:
         subject = split(item.text)[0] if item.rule == "image" else item.text
-        subject = subject.partition(" ")[0] if item.job else subject
+        subject = subject.partition(" ")[0] if item.job or item.rule == "setting" else subject
         name = "/".join(filter(None, (item.rule, item.namespace, item.kind, item.name, subject)))
         same = found.setdefault(f"{prefix}unaccounted/{name.replace('#', '')}", [])
         if all((each.text, each.known) != (item.text, item.known) for each in same):

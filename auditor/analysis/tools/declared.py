@@ -80,9 +80,13 @@ class DeclaredTools:
         return min(matching, key=lambda each: ("*" in each[1], -len(each[1])), default=None)
 
 
+def is_interpreter(program: str) -> bool:
+    return program.rpartition("/")[2].rstrip("0123456789.") in _INTERPRETERS
+
+
 def skip_interpreter(words: Sequence[str]) -> list[str]:
     """Return the script that an interpreter starts with its arguments, [] for other commands."""
-    if words[0].rpartition("/")[2].rstrip("0123456789.") not in _INTERPRETERS:
+    if not is_interpreter(words[0]):
         return []
     rest = words[1:]
     while rest and (rest[0] in _INTERPRETER_WORDS or rest[0].startswith(("--allow-", "--env-file="))):

@@ -53,7 +53,8 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     name: str
     """Name of this object or job. For a kustomization or file, its path."""
     text: str = ""
-    """The image reference, the path of the field, or the name of the container, program or setting. Empty for a whole object."""
+    """The image reference, the path of the field, or the name of the container, program or setting. Empty for a whole object.
+    For the rule `setting`: the part with a closed list, then a space and the unlisted key or option, if it has a name."""
     known: str = ""
     """Hash of its content, which can contain secrets. Empty for an image."""
     is_setting: bool = False
@@ -65,6 +66,8 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     """For a migration: whether a lifecycle hook of the container runs it."""
     command: str = ""
     """For a migration in a container or entry point: the outline of the first command that is not recognized."""
+    is_unparsed: bool = False
+    """For such a command: whether its shell script could not be parsed."""
     has_policies: bool = False
     """For a delivery: whether it applies admission policies."""
     namespace: str = ""

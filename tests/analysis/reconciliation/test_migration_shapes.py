@@ -57,6 +57,9 @@ def test_an_ordinary_server_raises_no_question(tmp_path, script):
     [
         ("Job", "until pg_isready; do sleep 1; done; goose status && goose up", []),
         ("Job", "psql -c 'SELECT 1' && curl -f http://shop/healthz", []),
+        ("Job", "kubectl -n $NAMESPACE rollout restart deploy/shop", []),
+        ("Job", "kubectl -n prod $VERB", ["kubectl -n prod ${VERB}"]),
+        ("Job", "kubectl exec deploy/shop -- shop", ["kubectl exec deploy/shop -- …"]),
         ("Job", "shop rebuild", ["shop rebuild"]),
         ("Job", "goose up && shop rebuild", ["shop rebuild"]),
         ("Job", 'goose "${VERB:-up}"', ["goose ${VERB}"]),
@@ -93,6 +96,19 @@ def test_a_mounted_script_is_read_and_is_never_the_application(tmp_path, command
 @pytest.mark.parametrize(("access", "unknown"), [({}, []), (SECRET, ["tool"])])
 def test_third_party_software_counts_only_with_the_credential_of_a_service(tmp_path, access, unknown):
     assert list_unknown(tmp_path, "Job", image="quay.io/other/tool:1", **access) == unknown
+
+
+@pytest.mark.parametrize(
+    ("image", "args", "count"),
+    [
+        ("k8s-wait-for", ["job", "shop-migrate"], 0),
+        ("k8s-wait-for", ["sh", "-c", "shop rebuild"], 1),
+        ("kubectl", ["rollout", "restart", "deploy/shop"], 0),
+        ("kubectl", ["run", "shop"], 1),
+    ],
+)
+def test_the_image_of_a_listed_program_starts_this_program(tmp_path, image, args, count):
+    assert len(list_unknown(tmp_path, "Job", image=f"quay.io/other/{image}:1", args=args, **SECRET)) == count
 
 
 DDL = "SPRING_JPA_HIBERNATE_DDL_AUTO"
@@ -140,6 +156,12 @@ SPRING = "spring: {jpa: {hibernate: {ddl-auto: create}}}"
         (start('CMD ["shop"]\nFROM alpine AS test\nCMD goose reset'), []),
         ({"Dockerfile.dev": "FROM alpine\nCMD goose reset"}, []),
         (start("CMD [shop"), ["Dockerfile"]),
+        (start('ENTRYPOINT ["entry.sh"]\nCMD ["node", "server.js"]'), []),
+        (start('ENTRYPOINT ["entry.sh"]\nCMD ["goose", "redo"]'), ["goose redo"]),
+        (start('WORKDIR /app\nCOPY . .\nCMD ["/opt/run.sh", "--quiet"]'), []),
+        (start('WORKDIR /app\nCOPY . .\nCMD ["/app/run.sh"]'), ["/app/run.sh"]),
+        (start('COPY --from=tools /run.sh /bin/\nCMD ["run.sh"]'), ["run.sh"]),
+        (start('CMD ["migrate.sh", "shop"]'), ["migrate.sh shop"]),
         (entry("alembic upgrade head"), []),
         (entry("shop rebuild"), ["shop rebuild"]),
         (package("prisma migrate deploy"), []),

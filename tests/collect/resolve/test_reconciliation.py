@@ -51,6 +51,42 @@ def other(kind, spec, namespace="prod"):
     return {"app/other.yaml": manifest(kind, spec, namespace)}
 
 
+def hook(script):
+    container = f"{{name: warm, image: '{PINNED}', command: [sh, -c, '{script}']}}"
+    files = other("batch/v1/Job", f"{{template: {{spec: {{containers: [{container}]}}}}}}")
+    return files | {"migrations/00001_carts.sql": "-- +goose Up\nCREATE TABLE carts (id bigint);\n"}
+
+
+@pytest.mark.parametrize("script", ["shop warm-up", "/app/shop --warm", "node scripts/warm.js all", "npm run warm"])
+def test_the_first_answer_for_an_own_command_ends_its_question(tmp_path, script):
+    [question] = questions(audit(tmp_path / "before", hook(script)))
+    described = {"auditor.yaml": SCOPE + question.answers[0].example}
+    assert questions(audit(tmp_path / "after", hook(script) | described)) == []
+
+
+@pytest.mark.parametrize(("script", "text"), [("if true; then shop", "could not be parsed"), ("python -c x", "python")])
+def test_a_shell_or_interpreter_cannot_be_described(tmp_path, script, text):
+    [question] = questions(audit(tmp_path, hook(script)))
+    assert text in question.text
+    assert [each.type for each in question.answers] == ["edit", "confirmation"]
+
+
+def test_the_question_about_a_query_names_its_provider_and_changes_with_the_query(tmp_path):
+    def ask(query):
+        canary = "{steps: [{setWeight: 10}, {analysis: {templates: [{templateName: shop}]}}]}"
+        pod = f"{{metadata: {{labels: {{a: b}}}}, spec: {{containers: [{{name: shop, image: '{PINNED}'}}]}}}}"
+        spec = f"{{replicas: 10, selector: {{matchLabels: {{a: b}}}}, template: {pod}, strategy: {{canary: {canary}}}}}"
+        metric = f"{{name: errors, successCondition: result.rate < 1, provider: {{newRelic: {{query: {query}}}}}}}"
+        files = other("argoproj.io/v1alpha1/AnalysisTemplate", f"{{metrics: [{metric}]}}")
+        files["app/shop.yaml"] = manifest("argoproj.io/v1alpha1/Rollout", spec)
+        [question] = questions(audit(tmp_path / query, files))
+        return question
+
+    first, second = ask("errors"), ask("other")
+    assert "uses `newRelic`" in first.text
+    assert (first.id == second.id, first.fingerprint == second.fingerprint) == (True, False)
+
+
 WIDGET, POLICY = "example.com/v1/Widget", "kyverno.io/v1/ClusterPolicy"
 MUTATION = f"{{rules: [{{name: a, mutate: {{patchStrategicMerge: {{image: '{IMAGE}:stable'}}}}}}]}}"
 

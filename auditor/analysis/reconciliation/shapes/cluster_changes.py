@@ -1,7 +1,7 @@
 """Find the objects that can change other workloads, and the routes that can bypass the weights of a rollout."""
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from fnmatch import fnmatchcase
 
 from auditor.analysis.kubernetes.container_migrations import evaluate_in_image, read_script
@@ -13,6 +13,7 @@ from auditor.readers.text.yaml import Node
 _CLIENTS, _COMMANDS = DIGESTS.words("cluster_clients"), "|".join(sorted(DIGESTS.words("client_commands")))
 _HARMLESS_OBJECTS, _HARMLESS_KEYS = DIGESTS.words("harmless_objects"), DIGESTS.words("harmless_keys")
 _WORKLOADS = DIGESTS.words("workload_kinds")
+_STARTING = DIGESTS.words("starting_commands")
 _ROUTES = ROLLOUTS.words("routes")
 _OPTION = re.compile(r"(?:-n|--namespace|--context|--kubeconfig) \S+ ?|(?<!\S)-\S+ ?")
 
@@ -27,6 +28,12 @@ def list_client_commands(root: Node) -> Iterator[tuple[str, str, Node]]:
         for command in (each for each in evaluate_in_image(script)[0] if each.name in _CLIENTS):
             if not re.match(rf"(?:{_COMMANDS})(?![\w-])|$", _OPTION.sub("", " ".join(command.words[1:]))):
                 yield command.name, script, container
+
+
+def only_manages_objects(words: Sequence[str]) -> bool:
+    """Return whether a command is a cluster client with a literal subcommand that starts no program in a container."""
+    is_literal = "$" not in _OPTION.sub("", " ".join(words[1:])).partition(" ")[0]
+    return words[0].rpartition("/")[2] in _CLIENTS and is_literal and _STARTING.isdisjoint(words)
 
 
 def may_change_workload(kind: str, root: Node) -> bool:

@@ -32,6 +32,9 @@ listed:
 # Programs that can change workloads.
 cluster_clients: [argocd, flux, helm, kubectl, kubectl-argo-rollouts, oc]
 
+# Their subcommands that start any program in a container. All others leave the schema to the migrations.
+starting_commands: [debug, exec, rsh, run]
+
 # Patterns of the arguments with which a container may run them. A control evaluates `promote`.
 client_commands:
   - (annotate|create|delete|get|label) (cm|configmap|job|node|pod|secret)s?

@@ -20,10 +20,14 @@ CLOSED = {part: lists for lists in _FILES for part in lists.mapping("closed")}
 """Part in which each value must be listed -> the file that closes it."""
 _LISTED = "|".join(f"(?:{each})" for lists in _FILES for each in sorted(lists.words("listed")))
 _MAX_LENGTH = 2000
+_NAMING_KEYS = ("jqPathExpressions", "jsonPointers", "kinds", "managedFieldsManagers", "syncOptions")
+"""Keys whose values name a field, kind or option. Any other value can be a secret."""
+_NAME = re.compile(r"[\w./*\[\]~-]{0,100}(?:=[\w./*\[\]~-]{1,100})?")
 
 
 def list_unlisted_settings(root: Node, fill: Callable[[str], str] = str) -> Iterator[tuple[str, Node, str]]:
-    """Yield each closed part that has unlisted values, with the first of them and a hash of all."""
+    """Yield each closed part that has unlisted values, with the first of them and a hash of all. The name of this
+    setting follows the part after a space."""
     found: dict[str, list[tuple[str, Node]]] = {}
     pending, seen = [("", root)], set[tuple[str, int]]()
     while pending:
@@ -39,7 +43,17 @@ def list_unlisted_settings(root: Node, fill: Callable[[str], str] = str) -> Iter
         if part and node.kind == "scalar" and not _is_listed(setting := f"{path}={fill(node.text)}"):
             found.setdefault(part, []).append((setting, node))
     for part, settings in found.items():
-        yield part, settings[0][1], hash_content("\n".join(text for text, _ in settings))
+        yield (
+            f"{part} {_name_setting(settings[0][0], part)}".strip(),
+            settings[0][1],
+            hash_content("\n".join(text for text, _ in settings)),
+        )
+
+
+def _name_setting(setting: str, part: str) -> str:
+    path = setting.partition("=")[0]
+    name = (setting if path.endswith(_NAMING_KEYS) else path)[len(part) + 1 :]
+    return next(_NAME.finditer(name))[0]
 
 
 def _is_listed(text: str) -> bool:

@@ -13,8 +13,8 @@ harmless_programs: ["#", "((", ":", "[", "[[", ack, ag, awk, base64, basename, b
 # Further commands that change no schema. Each word is a glob for the program or for one of its first operands.
 harmless_commands: ["* assets:*", "* build", "* cache:*", "* collectstatic", "* compilemessages", "* ping", "* test",
   "* test:*", "* wait*", alembic current, alembic heads, artisan *:cache, artisan *:clear,
-  artisan optimize, artisan queue:restart, artisan storage:link, aws s3, command, dockerize, npm ci, prisma generate,
-  wait-for*, wait_for*]
+  artisan optimize, artisan queue:restart, artisan storage:link, aws s3, command, dockerize, k8s-wait-for, npm ci,
+  prisma generate, wait-for*, wait_for*]
 
 # Subcommands that only list, check or await something.
 reading_subcommands: [check, describe, diff, get, help, history, info, lint, list, logs, pending, plan, show,

@@ -1,5 +1,6 @@
 """Give each item that no control evaluates one question, and a gap for each prerequisite that it can affect."""
 
+import re
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any, get_args
 
@@ -19,6 +20,8 @@ _RENDERED = Answer(
     type="source",
     text="Commit the rendered manifests, let the delivery apply them, and add them to `sources.kubernetes.manifests`.",
 )
+
+_SUBCOMMAND = re.compile(r"(?:[a-z][\w:-]*(?: |$)){0,2}")
 
 
 def list_gaps(
@@ -103,18 +106,29 @@ def _ask_about_job(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
             example=f'tools: [{{programs: ["{program}"], commands: {{"*": {{effect: copy, source: "{{1}}", images: "{{2}}"}}}}}}]',
         )
         return reason, (Answer(type="edit", text=edit), *([] if item.is_known else [describe]))
-    return f"{subject}, which may change the database, but its effect is unknown.", _answer_command(program)
+    return f"{subject}, which may change the database, but its effect is unknown.", _answer_command(item.text)
 
 
-def _answer_command(program: str) -> tuple[Answer, ...]:
-    describe = Answer(
-        type="tool",
-        text="If it only applies new migrations, describe it under `tools` in auditor.yaml. If it changes no database, "
-        "use `effect: none`.",
-        example=f'tools: [{{programs: ["{program}"], commands: {{"SUBCOMMAND": {{effect: migrate, forward: always}}}}}}]',
+def _answer_command(command: str) -> tuple[Answer, ...]:
+    text = (
+        "If it only applies new migrations, describe it under `tools` in auditor.yaml. If it changes no database, "
+        "use `effect: none`."
     )
     edit = "If the command can revert migrations or delete data, replace it with one that only applies new migrations."
-    return Answer(type="edit", text=edit), describe
+    return *_offer_description(command, text, "migrate, forward: always"), Answer(type="edit", text=edit)
+
+
+def _offer_description(outline: str, text: str, effect: str) -> Iterator[Answer]:
+    """Yield the answer that describes a command under `tools`, unless its program is unknown, built in or runs any code."""
+    from auditor.analysis.reconciliation.shapes.migrations import TOOL_NAMES
+    from auditor.analysis.tools.declared import is_interpreter, skip_interpreter
+
+    words = outline.split() or [""]
+    program, *arguments = skip_interpreter(words) or words
+    if re.fullmatch(r"[\w./-]+", program) and not is_interpreter(program) and program not in TOOL_NAMES:
+        subcommand = next(_SUBCOMMAND.finditer(" ".join(arguments)))[0].strip() or "*"
+        example = f'tools: [{{programs: ["{program}"], commands: {{"{subcommand}": {{effect: {effect}}}}}}}]'
+        yield Answer(type="tool", text=text, example=example)
 
 
 def _ask_about_object(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
@@ -149,13 +163,16 @@ def _ask_about_object(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
 
 
 def _ask_about_schema(item: Unaccounted, subject: str) -> tuple[str, tuple[Answer, ...]]:
-    program = item.command.partition(" ")[0]
     if item.is_setting:
         reason = f"{subject} sets `{item.text}`, which is not known to leave the schema to the migrations."
         edit = f"Remove `{item.text}` in production, or set a value that changes nothing, such as `validate` for Hibernate."
+    elif item.is_unparsed:
+        place = "its entry point" if item.kind == "file" else f"container `{item.text}`"
+        reason = f"{subject} has a shell script in {place} that could not be parsed, and may change the database."
+        edit = "Correct the syntax of the script. `bash -n` shows the error."
     elif item.kind == "file" and item.command:
         reason = f"The entry point of {subject} runs `{item.command}`, which is not known to migrate only forward."
-        return reason, _answer_command(program)
+        return reason, _answer_command(item.command)
     elif item.kind == "file":
         reason, edit = f"{subject} could not be read, and may change the database.", "Correct the file."
     elif not item.text:
@@ -165,9 +182,9 @@ def _ask_about_schema(item: Unaccounted, subject: str) -> tuple[str, tuple[Answe
         place = f"{'a lifecycle hook of ' if item.is_hook else ''}container `{item.text}`"
         command = f"`{item.command}`" if item.command else "a migration"
         reason = f"{subject} runs {command} in {place}, and its effect on the database was not evaluated."
-        edit = "Call a migration tool and its subcommand directly in the `command` of a Job, such as `goose up`."
-        if item.command:
-            text = "If the command changes no schema and deletes no data, describe it under `tools` in auditor.yaml."
-            example = f'tools: [{{programs: ["{program}"], commands: {{"SUBCOMMAND": {{effect: none}}}}}}]'
-            return reason, (Answer(type="edit", text=edit), Answer(type="tool", text=text, example=example))
+        edit = (
+            "If it migrates, call the tool and its subcommand directly in the `command` of a Job, such as `goose up`."
+        )
+        text = "If the command changes no schema and deletes no data, describe it under `tools` in auditor.yaml."
+        return reason, (*_offer_description(item.command, text, "none"), Answer(type="edit", text=edit))
     return reason, (Answer(type="edit", text=edit),)

@@ -3,6 +3,8 @@
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.analysis.reconciliation.shapes.known_shapes import CLOSED, DELIVERIES, KYVERNO, ROLLOUTS
 from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.reconciliation.accounting import list_charts
@@ -16,7 +18,7 @@ from auditor.model.question import Answer
 type Asked = tuple[str, Unaccounted, list[Gap]]
 """An item with its ID and its gaps."""
 _QUERIES = {
-    "provider": "is no query for Prometheus or Datadog",
+    "provider": "uses `{}`, whose queries are not evaluated",
     "syntax": "has a query that could not be parsed",
     "other_pods": "seems to measure only the previous version or another stage",
     "construct": "may not measure the present, because its query has `offset`, `@` or an unknown function",
@@ -43,9 +45,10 @@ class Shapes:
             stopping = [(part, each) for part, each in metrics if each.harmless == [] and not each.dry_run]
             if stopping and all(each.unlisted and not each.placeholder for _, each in stopping):
                 (part, metric), kind = stopping[0], "Rollout" if rollout.engine == "argo" else "Canary"
-                known = " ".join(f"{each.name}:{each.provider}:{each.unlisted}" for _, each in stopping)
+                known = " ".join(f"{each.name}:{each.unlisted}:{each.query_hash}" for _, each in stopping)
                 item = Unaccounted(at=metric.at, rule="query", kind=kind, name=rollout.name, known=known)
-                reason = f"Metric `{metric.name}` of {kind} `{rollout.name}` {_QUERIES[metric.unlisted]}."
+                problem = _QUERIES[metric.unlisted].format(metric.provider)
+                reason = f"Metric `{metric.name}` of {kind} `{rollout.name}` {problem}."
                 edit = Answer(
                     type="edit", text="Add a metric whose Prometheus or Datadog query measures the new Pods now."
                 )
@@ -70,7 +73,9 @@ class Shapes:
     def list_gaps(self, identity: str, item: Unaccounted) -> list[Gap]:
         """Return the gaps of a setting or a command. There are none if it affects no service."""
         if item.rule == "setting":
-            reason = f"{item.kind} `{item.name}` has a value in `{item.text}` that is not known to be safe."
+            part, _, name = item.text.partition(" ")
+            item, value = replace(item, text=part), f"`{name}`" if name else "a value"
+            reason = f"{item.kind} `{item.name}` has {value} in `{part}`, which is not known to be safe."
             edit = CLOSED[item.text].mapping("closed")[item.text]
         elif item.rule == "volume":
             reason = (
