@@ -12,7 +12,7 @@ from auditor.analysis.readiness.services import Services
 from auditor.model.control import PARTS, Control
 from auditor.model.evidence import Evidence, Facts
 from auditor.model.facts.kubernetes import updated_image_id
-from auditor.model.ids import container_of, local_name, parent_of, prefixes, resource_id
+from auditor.model.ids import container_of, local_name, parent_of, prefixes, repository_of, resource_id
 from auditor.model.question import UNLISTED_NAMESPACES_SUFFIX
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import AskedControl, Finding, Result
@@ -163,6 +163,7 @@ class ServiceOwners(Owners):
         self._add_fetched()
         self._add_unaccounted()
         self._unlisted = dict(self._list_unlisted_namespaces())
+        self._unseen = self._find_unseen_services()
         deployments = (each for found in services.inventory.footprints.values() for each in found.deployments)
         self._deployments = group_by(deployments, lambda each: (each.job, each.at))
 
@@ -200,6 +201,18 @@ class ServiceOwners(Owners):
             if names and not (item.job or item.chart):
                 self._rows[resource_id(identity)] = names
 
+    def _find_unseen_services(self) -> dict[str, set[str]]:
+        """Return cluster -> the services without a known workload whose jobs commit to its manifests. Whatever was not
+        read there may be their workload."""
+        clusters = {name.lower(): each.clusters for name, each in self._inventory.footprints.items()}
+        found: dict[str, set[str]] = defaultdict(set)
+        for name, footprint in self._footprints.items():
+            for job in () if footprint.workloads else footprint.deploying_jobs:
+                commits = (each for touch in self._evidence.job[job].touches or () for each in touch.commits)
+                for cluster in unite(clusters, ((each.repository or repository_of(job)).lower() for each in commits)):
+                    found[cluster].add(name)
+        return found
+
     def _list_unlisted_namespaces(self) -> Iterator[tuple[str, set[str]]]:
         """Yield each namespace that a question is about, with the services whose images run there. Without any, it
         holds a further service, and the other services keep their marks."""
@@ -226,6 +239,8 @@ class ServiceOwners(Owners):
     def find(self, result: Result) -> set[str]:
         """Return the names of the rows of a result. There is none if the manifests settle it for all of them."""
         names = self._unlisted.get(result.subject) or super().find(result)
+        if result.status == "unknown":
+            names = names | self._unseen.get(result.subject, set())
         if self._controls[result.control].prerequisite == _ROLLOUTS:
             names = self._without_neighbors(result, names)
         is_open = result.status == "unknown" and self._controls[result.control].prerequisite == _DIGESTS
