@@ -207,10 +207,11 @@ def ask_about_unparsed_scripts(jobs: Sequence[JobSigns], scope: Scope) -> None:
         declaration = job.declaration(scope)
         if declaration == "excluded":
             continue
-        if declaration or any(touch.verb != "observe" and on_production(touch, scope) for touch in actions.touches):
-            record_question(job, Question(script.message, script.hint, script.at))  # listing the job answers nothing
-        else:
-            record_question(job, job.ask(script.message, script.at, script.hint))
+        hint = script.hint  # listing the job under `jobs` answers nothing
+        if not (declaration or any(each.verb != "observe" and on_production(each, scope) for each in actions.touches)):
+            job.question_reasons.add(script.message)
+            hint += " If the job does not change production, you can list it in `scope.production.excluded_jobs`."
+        record_question(job, Question(script.message, hint, script.at))
 
 
 def ask_about_named_pipelines(jobs: Sequence[JobSigns], scope: Scope, production: Container[str]) -> None:

@@ -65,7 +65,7 @@ from auditor.words import clip
 
 READABLE = "Make it readable for the user who runs the audit."
 
-_CORRECT_SCRIPT = "Correct or shorten the script. If it is not written for Bash, set `shell`."
+CORRECT_SCRIPT = "Correct or shorten the script. If it is not written for Bash, set `shell`."
 _WRITE_VALUE = "Write the value in the pipeline file."
 # Marks an expression that the CI product does not replace.
 UNRESOLVED = "\ue000"
@@ -496,6 +496,8 @@ class Actions(Struct):
     unreadable_hint: str = ""
     unparsed_script: UnknownList | None = None
     """The first script whose commands are unknown, although those of the other steps are known."""
+    unparsed_hash: str = ""
+    """Hash of the last script that was not read to its end, and of the scripts that it calls."""
     hint_types: dict[str, AnswerType | UnsetType] = {}
     """Hint -> what it needs, if that is not an edit."""
     called_scripts: list[tuple[str, str]] = []
@@ -692,8 +694,10 @@ class JobContext(Struct, kw_only=True):
 
     def note_unparsed_script(self, reason: str, at: At) -> None:
         """Record a script that was not read to its end, so that the job gets a question."""
+        reason = remove_marks(reason)
+        self.actions.proof_risks.append(ProofRisk(of="script", name=reason, hash=self.actions.unparsed_hash, at=at))
         if self.actions.unparsed_script is None:
-            self.actions.unparsed_script = UnknownList(remove_marks(reason), at, _CORRECT_SCRIPT)
+            self.actions.unparsed_script = UnknownList(reason, at, CORRECT_SCRIPT)
 
     def mark_unreadable(self, lists: tuple[str, ...], error: Unreadable, at: At) -> None:
         """Mark lists of actions as unknown because of an unreadable file or an unknown value."""

@@ -842,10 +842,13 @@ class AuditRun(AuditStep, frozen=True, kw_only=True):
 class ProofRisk(Record, frozen=True, kw_only=True):
     """A setting or command after which an image may lack its signature or attestations."""
 
-    of: Literal["variable", "deletion"]
-    """`variable`: cosign gets a variable that is not evaluated; `deletion`: a step deletes versions of a package."""
+    of: Literal["variable", "deletion", "script"]
+    """`variable`: cosign gets a variable that is not evaluated; `deletion`: a step deletes versions of a package;
+    `script`: a script cannot be parsed."""
     name: str
-    """Name of the variable or package. Empty if the files do not show the package."""
+    """Name of the variable or package, or the error in the script. Empty if the files do not show the package."""
+    hash: str = ""
+    """Hash of the value of the variable or of the script, so that a confirmation lapses if it changes."""
     at: At
 
 

@@ -4,7 +4,7 @@ from typing import Literal
 
 from auditor.model.record import Fact
 
-ProofRule = Literal["checkout", "variable", "deletion", "package_command", "mutation"]
+ProofRule = Literal["checkout", "variable", "script", "deletion", "package_command", "mutation"]
 """The rules for `shapes/signatures.yaml`."""
 ItemRule = (
     Literal[
@@ -42,7 +42,8 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     sets it; `field`: a field of a delivery or kustomization; `object`: an object of
     an unknown kind that deploys or changes workloads; `migration`: a command, setting or object that may change a schema;
     `image_command`: a command of the release that may change the digest of its image; `checkout`: other code than the
-    commit of the run in a build; `variable`: an unknown variable of cosign; `deletion`: a step that deletes from the
+    commit of the run in a build; `variable`: an unknown variable of cosign; `script`: a script of a release that
+    cannot be parsed; `deletion`: a step that deletes from the
     package of a signed image; `package_command`: an unknown command that can do so; `mutation`: a field that a policy
     sets in Pods; `setting`: a value that is not known to be safe; `client`: a command in a container that may change
     workloads; `bypass`: a route or job that uses the Service or Deployment of a rollout directly; `query`: an analysis
@@ -53,8 +54,9 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     name: str
     """Name of this object or job. For a kustomization or file, its path."""
     text: str = ""
-    """The image reference, the path of the field, or the name of the container, program or setting. Empty for a whole object.
-    For the rule `setting`: the part with a closed list, then a space and the unlisted key or option, if it has a name."""
+    """The image reference, the path of the field, the name of the container, program or setting, or the error in a
+    script. Empty for a whole object. For the rule `setting`: the part with a closed list, then a space and the unlisted
+    key or option, if it has a name."""
     known: str = ""
     """Hash of its content, which can contain secrets. Empty for an image."""
     is_setting: bool = False

@@ -5,7 +5,7 @@ import pytest
 from auditor.analysis.reconciliation.shapes.signatures import list_unknown_mutations
 from auditor.model.facts.reconciliation import QUESTION
 from auditor.readers.text.yaml import parse
-from tests.analysis.readiness.teams import Team, signs
+from tests.analysis.readiness.teams import DEPLOY, Team, signs
 from tests.auditing import audit, audit_control
 
 SHOP, CLUSTER = "my-org/shop", "my-org/gitops/cluster"
@@ -85,6 +85,44 @@ def test_an_unknown_shape_gives_one_question_for_both_marks(tmp_path, name):
     [question] = (each for each in report.questions if QUESTION in each.id)
     assert f"{QUESTION}{name}/" in question.id
     assert signs(report) == {SHOP: "?✓✓✓?"}
+
+
+@pytest.mark.parametrize(("excluded", "topic"), [("", "production"), ("release.yml/build", "unparsed-script")])
+def test_an_unparsed_script_of_the_build_gives_one_question_that_names_it(tmp_path, excluded, topic):
+    team = Team(tmp_path)
+    team.write(f"{SHOP}/prep.sh", "git pull origin develop\nif true; then\n")
+    team.edit(RELEASE, "      - id: push", "      - run: bash prep.sh || true\n      - id: push")
+    if excluded:
+        team.edit("auditor.yaml", "{namespaces:", f"{{excluded_jobs: ['{SHOP}#{excluded}'], namespaces:")
+    report = audit(tmp_path)
+    about_code = (each for each in report.questions if not each.id.endswith("job.disclosures"))
+    [question] = (each for each in about_code if "script prep.sh cannot be parsed: missing `fi`" in each.text)
+    assert question.id == f"{SHOP}#release.yml/build/{topic}"
+    assert question.answers[0].text.startswith("Correct")
+    assert signs(report) == {SHOP: "?✓✓✓?"}
+    assert excluded or not any("`run`" in each.text for each in report.questions)
+
+
+def test_a_confirmation_of_a_variable_covers_only_its_value(tmp_path):
+    fingerprints = set()
+    for value in ("a", "b"):
+        Team(tmp_path / value).edit(RELEASE, "env: {KEY:", f"env: {{COSIGN_REPOSITORY: {value}, KEY:")
+        fingerprints.update(each.fingerprint for each in audit(tmp_path / value).questions if QUESTION in each.id)
+    assert len(fingerprints) == 2
+
+
+def test_a_service_gets_the_doubt_about_the_manifests_to_which_its_job_commits(tmp_path):
+    team, source = Team(tmp_path), "{repoURL: 'https://github.com/my-org/gitops', path: cluster/app}"
+    (tmp_path / CLUSTER / "app").mkdir()
+    (tmp_path / CLUSTER / "shop.yaml").rename(tmp_path / CLUSTER / "app/shop.yaml")
+    team.write(f"{CLUSTER}/app/kustomization.yaml", "resources: [shop.yaml]\n")
+    team.write(f"{CLUSTER}/app/.argocd-source.yaml", "helm: [\n")
+    head = "apiVersion: argoproj.io/v1alpha1\nkind: Application\nmetadata: {name: shop}\n"
+    team.write(f"{CLUSTER}/shop.yaml", f"{head}spec: {{source: {source}, destination: {{namespace: prod}}}}\n")
+    commit = 'cd cluster/app && kustomize edit set image "$IMAGE@$DIGEST" && git commit -am release && git push'
+    checkout = "{uses: actions/checkout@v4, with: {repository: my-org/gitops}}"
+    team.edit(RELEASE, f"run: {DEPLOY.replace('NAME', 'shop')}", f"{checkout}\n      - run: {commit}")
+    assert signs(audit(tmp_path))[SHOP][1] == "?"
 
 
 def test_a_job_may_delete_from_another_package(tmp_path):

@@ -8,6 +8,7 @@ from operator import attrgetter
 
 from msgspec.structs import replace
 
+from auditor.analysis.reconciliation.exemptions import hash_content
 from auditor.analysis.steps.commands import declared_steps
 from auditor.analysis.steps.commands.checks import time_limits, waiting
 from auditor.analysis.steps.commands.declared_matches import Match
@@ -100,11 +101,13 @@ def run_script(
     state, error = run_once(text, state, needs_all_variables=True, note_work=note_work, may_repeat=may_repeat)
     context.actions.called_scripts += called.items()
     if isinstance(error, ShellError):
-        context.actions.unreadable_reason = f"the script cannot be parsed: {error.reason}"
+        failed = (f"the script {path}" for path, content in called.items() if state.in_files[-1:] == [content])
+        context.actions.unreadable_reason = f"{next(failed, 'the script')} cannot be parsed: {error.reason}"
         context.actions.unreadable_at = locate(error.line)
     elif error is not None:
         context.actions.unreadable_reason, context.actions.unreadable_at = error.reason, locate(0)
     if error is not None or state.unparsed_task:
+        context.actions.unparsed_hash = hash_content("\n".join([text, *called.values()]))
         _doubt_arguments(text, state, context)
     context.actions.evaluated_commands = state.steps
     context.actions.uses_response |= any(each.nested and each.name in HTTP_CLIENTS for each in state.commands)

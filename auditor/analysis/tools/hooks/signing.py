@@ -5,6 +5,7 @@ from typing import Literal
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.reconciliation.exemptions import hash_content
 from auditor.analysis.reconciliation.shapes.signatures import list_unknown_variables
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext, remove_marks
@@ -42,7 +43,8 @@ def cosign(command: Command, context: JobContext) -> None:
         return
     for name in list_unknown_variables([*command.variables, *command.prefix]):
         if arguments.last("--key") != f"env://{name}" and name not in context.secrets:
-            context.actions.proof_risks.append(ProofRisk(of="variable", name=name, at=command.at))
+            value = hash_content(command.prefix.get(name, "\n".join(command.variables.get(name, ()))))
+            context.actions.proof_risks.append(ProofRisk(of="variable", name=name, hash=value, at=command.at))
     key, secret = _signing_key(arguments.last("--key") or command.variable("COSIGN_KEY"), command, context)
     signing = SigningMethod(
         "cosign", key, secret, command.at, command.weakness, format=_find_format(arguments, context)

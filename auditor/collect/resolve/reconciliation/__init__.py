@@ -8,9 +8,11 @@ a gap. Results that would pass are then unknown, and findings stay.
 from collections.abc import Mapping, Sequence
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.collect.resolve.reconciliation.accounting import Accounts
 from auditor.collect.resolve.reconciliation.jobs import list_changed_workloads, list_job_items
-from auditor.collect.resolve.reconciliation.proofs import list_proof_items
+from auditor.collect.resolve.reconciliation.proofs import build_script_topic, list_proof_items
 from auditor.collect.resolve.reconciliation.questions import list_gaps
 from auditor.model.configuration import Scope
 from auditor.model.facts.reconciliation import Unaccounted
@@ -25,7 +27,8 @@ def reconcile(
     added = [gap for name, item in found.items() for gap in list_gaps(name, item, facts)]
     for name, item in list_proof_items(facts["job"]):
         found[name] = item
-        added += list_gaps(name, item, facts)
+        for gap in list_gaps(name, item, facts):
+            added.append(replace(gap, topic=build_script_topic(item, gaps)) if item.rule == "script" else gap)
     if not (facts["unaccounted"] or facts["rollout"]):
         return found, added
     from auditor.collect.resolve.reconciliation.shapes import Shapes

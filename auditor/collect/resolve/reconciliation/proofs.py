@@ -1,30 +1,36 @@
 """List what can keep signatures and attestations from protecting a service, and ask about it."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
 from typing import Any
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
+from auditor.analysis.questions.identities import build_id
 from auditor.analysis.reconciliation.exemptions import hash_content
 from auditor.analysis.reconciliation.objects import identify_items
+from auditor.analysis.steps.context import CORRECT_SCRIPT
 from auditor.evidence.compressed import with_entries
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.reconciliation import ProofRule, Unaccounted
+from auditor.model.gap import Gap
 from auditor.model.ids import repository_of
 from auditor.model.place import At
-from auditor.model.question import Answer
+from auditor.model.question import Answer, Topic
 
 _QUESTIONS: dict[str, tuple[str, str]] = {
     "checkout": (
         "Job `{name}` builds code from `{text}`, which may not be the commit that its signature and provenance name.",
-        "Build only the commit of the run, from a local folder. To release another branch or tag, start the pipeline for it.",
+        "Remove `ref`, the remote context, or the step that fetches this code. To release another branch or tag, start "
+        "the pipeline for it.",
     ),
     "variable": (
         "Job `{name}` runs cosign with `{text}`, which is not evaluated, and can change what cosign stores.",
         "If you do not need `{text}`, remove it. If it is not meant for cosign, give it a name without `COSIGN_`.",
     ),
+    "script": ("Job `{name}` may build or sign other code than the commit of its run, because {text}.", CORRECT_SCRIPT),
     "deletion": (
         "Job `{name}` can delete versions of `{text}`, which include the signatures and attestations of running images.",
         "Delete only from a separate package, such as one for previews or caches, and name this package in the step.",
@@ -73,8 +79,9 @@ def _list_in_release(identity: str, job: Job) -> Iterator[Unaccounted]:
     for build in job.builds or ():
         if build.pushes and build.other_commit is not UNSET:
             yield _describe("checkout", identity, job, build.other_commit.name, build.other_commit.at, [])
-    for risk in (each for each in job.proof_risks or () if each.of == "variable"):
-        yield _describe("variable", identity, job, risk.name, risk.at, [])
+    for risk in job.proof_risks or ():
+        if risk.of == "variable" or (risk.of == "script" and _may_publish(job)):
+            yield replace(_describe(risk.of, identity, job, risk.name, risk.at, []), known=risk.hash)
 
 
 def _describe(rule: ProofRule, identity: str, job: Job, text: str, at: At, images: list[str]) -> Unaccounted:
@@ -99,6 +106,16 @@ def list_affected_proofs(
         for identity, job in with_entries(facts["job"], "builds"):
             if any(build.pushes and build.image in item.images for build in job.builds or ()):
                 yield "job.builds.pushes", identity
+
+
+def build_script_topic(item: Unaccounted, gaps: Iterable[Gap]) -> Topic:
+    """Return the question about an unparsed script. If the job already has a question about it, the same
+    correction ends both. The subject is hidden, because the hash does not cover task files such as a Makefile."""
+    places = ((gap.source, gap.line) for gap in gaps if (gap.kind, gap.path) == ("job.touches.production", item.job))
+    part_of = build_id(item.job, "production") if (item.at.source, item.at.line) in places else UNSET
+    _, answers = ask_about_proof(item)
+    identity = build_id(item.job, "unparsed-script")
+    return Topic(id=identity, known=item.known, is_hidden=True, answers=answers, part_of=part_of)
 
 
 def ask_about_proof(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:

@@ -27,20 +27,26 @@ _HAVE_SUBCOMMANDS = frozenset({*RUNNERS, "bundle", "cargo", "go", "uv"})
 
 def list_assumptions(jobs: Sequence[pipelines.Job], repository: Repository, others: Handovers) -> Iterator[Assumption]:
     """Yield the assumptions for the production jobs of a service."""
-    steps, seen = [step for job in jobs for step in job.unread], set[str]()
+    steps, seen = [step for job in jobs for step in _list_steps(job)], set[str]()
     pending = [use for job in jobs for use in list_uses(job.inputs or (), job, repository, others, set())]
     stored = dict[str, Use]()
     for use in pending:  # the inputs of earlier jobs are appended
         audit, source = use.repository.audit, use.input.source
         if use.input.origin == "job" and source not in seen and len(seen) < MAX_JOBS and source in audit.facts["job"]:
             seen.add(source)
-            steps += (earlier := audit.get_job(source)).unread
+            steps += _list_steps(earlier := audit.get_job(source))
             pending += use.of_job(source, earlier)
         elif use.input.origin == "commit" or (use.input.origin == "storage" and storage.has_protected_token(use)):
             stored.setdefault(use.input.name, use)
     yield from map(_assume_no_other_writer, stored.values())
     if steps:
         yield _assume_harmless(steps)
+
+
+def _list_steps(job: pipelines.Job) -> list[UnknownCommand]:
+    """Return the steps without a description, except for unparsed scripts while their job has a question."""
+    unparsed = {(each.name, each.at) for each in job.proof_risks or () if each.of == "script" and job.possible_changes}
+    return [step for step in job.unread if (step.message, step.at) not in unparsed]
 
 
 def _assume_no_other_writer(use: Use) -> Assumption:
@@ -87,7 +93,7 @@ def _find_row(command: str) -> tuple[str, str] | None:
     words = command.split()
     while words and (started := list_started_words(words) or skip_interpreter(words)):
         words = list(started)
-    if not words or not _PROGRAM.fullmatch(words[0]) or words[0] in SHELLS or words[0] in {"curl", "eval"}:
+    if not words or not _PROGRAM.fullmatch(words[0]) or words[0] in SHELLS or words[0] in {"curl", "eval", "run"}:
         return None
     if words[0] not in _HAVE_SUBCOMMANDS:
         return None if skip_interpreter([words[0], "./script"]) else (words[0].removeprefix("/workspace/"), "*")
