@@ -23,8 +23,7 @@ from auditor.model.question import Answer, Topic
 _QUESTIONS: dict[str, tuple[str, str]] = {
     "checkout": (
         "Job `{name}` builds code from `{text}`, which may not be the commit that its signature and provenance name.",
-        "Remove `ref`, the remote context, or the step that fetches this code. To release another branch or tag, start "
-        "the pipeline for it.",
+        "Remove `ref`, or whatever else fetches this code. To release another branch or tag, start the pipeline for it.",
     ),
     "variable": (
         "Job `{name}` runs cosign with `{text}`, which is not evaluated, and can change what cosign stores.",
