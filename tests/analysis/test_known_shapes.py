@@ -38,6 +38,12 @@ ANNOTATION = "metadata: {annotations: {team: shop, %s}}"
         (KYVERNO, "replicas: 3", "replicas: 0"),
         (KYVERNO, "container: {extraArgs: {v: 4}}", "container: {extraArgs: {autoUpdateWebhooks: 'false'}}"),
         (KYVERNO, "featuresOverride: {logging: {format: json}}", "featuresOverride: {tuf: {mirror: a}}"),
+        ("argocd-cm: {%s}", "timeout.reconciliation: 60s, admin.enabled: 'false'", "timeouts.reconciliation: 60s"),
+        (
+            "argocd-cm: {resource.customizations.%s.apps_Deployment: {jsonPointers: [/spec]}}",
+            "ignoreResourceUpdates",
+            "ignoreDifferences",
+        ),
         ("spec: {syncPolicy: {syncOptions: [%s]}}", "CreateNamespace=true, PruneLast=true", "Force=true"),
     ],
 )

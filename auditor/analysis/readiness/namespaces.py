@@ -11,7 +11,7 @@ from auditor.model.facts.kubernetes import AdmissionCoverage
 
 
 class Namespaces:
-    """The production namespaces of all clusters. The coverages of signatures and attestations have the same IDs."""
+    """The production namespaces of all clusters. The coverages of signatures and attestations can share an ID."""
 
     def __init__(self, evidence: Evidence) -> None:
         self.rules: dict[str, set[str]] = defaultdict(set)
@@ -22,6 +22,8 @@ class Namespaces:
         self._clusters: dict[str, set[str]] = defaultdict(set)
         self._patterns: dict[tuple[str, str], dict[str, dict[str, str]]] = defaultdict(dict)
         """Cluster and namespace -> image, or "" for globs -> ID of a coverage -> its pattern."""
+        self._kinds: dict[str, set[type]] = defaultdict(set)
+        """ID of a coverage -> the kinds that have it: signatures, attestations or both."""
         for facts in (evidence, evidence.live):
             for coverages in (facts.admission_coverage, facts.attestation_coverage):
                 for identity, coverage in coverages.items():
@@ -34,6 +36,7 @@ class Namespaces:
     def _add(self, identity: str, coverage: AdmissionCoverage | AttestationCoverage) -> None:
         self.rules[identity].update(coverage.covered_by or (), (each.rule for each in coverage.near_misses or ()))
         self._clusters[coverage.namespace].add(coverage.cluster)
+        self._kinds[identity].add(type(coverage))
         by_image = self._patterns[coverage.cluster, coverage.namespace]
         by_image.setdefault(name_image(coverage.pattern), {})[identity] = coverage.pattern
 
@@ -62,8 +65,10 @@ class Namespaces:
 
     def list_coverages(self, target: Target) -> list[str]:
         """Return the IDs of the coverages whose patterns match the image. Only `*` matches an unknown image. A
-        coverage for exactly this image replaces the others."""
+        coverage for exactly this image replaces the others of its kind."""
         by_image = self._patterns.get((target.cluster, target.namespace), {})
         candidates = by_image.get("", {}) | by_image.get(target.image, {})
         own = [identity for identity, pattern in candidates.items() if pattern == target.image]
-        return own or [identity for identity, pattern in candidates.items() if matches_images([pattern], target.image)]
+        replaced = {kind for identity in own for kind in self._kinds[identity]}
+        others = (identity for identity in candidates if not self._kinds[identity] <= replaced)
+        return [*own, *(identity for identity in others if matches_images([candidates[identity]], target.image))]

@@ -329,12 +329,20 @@ def test_a_job_may_not_start_the_pods_of_the_deployment_in_a_workload_reference(
     assert len(questions(audit(tmp_path, files | other("argoproj.io/v1alpha1/Rollout", spec)))) == count
 
 
-def test_a_missing_policy_fails_only_the_service_in_that_cluster(tmp_path):
+def signature_policy():
     match = "match: {any: [{resources: {kinds: [Pod]}}]}"
     verify = "{imageReferences: ['*'], failureAction: Enforce, attestors: [{entries: [{keyless: {subject: a, issuer: b, rekor: {url: 'https://rekor'}}}]}]}"
+    return {"app/policy.yaml": manifest(POLICY, f"{{rules: [{{name: a, {match}, verifyImages: [{verify}]}}]}}")}
+
+
+def test_a_verified_signature_does_not_hide_that_no_attestation_is_required(tmp_path):
+    without_images = {"auditor.yaml": "scope: {production: {namespaces: [prod]}}\n"}
+    assert mark(audit(tmp_path, signature_policy() | without_images), "attestations") == "fail"
+
+
+def test_a_missing_policy_fails_only_the_service_in_that_cluster(tmp_path):
     mail = application().replace("path: app", "path: mail").replace("{namespace: prod}", "{namespace: prod, name: eu}")
-    files = {
-        "app/policy.yaml": manifest(POLICY, f"{{rules: [{{name: a, {match}, verifyImages: [{verify}]}}]}}"),
+    files = signature_policy() | {
         "mail/mail.yaml": deployment().replace("shop", "mail"),
         "argocd/mail.yaml": mail.replace("name: shop", "name: mail"),
     }

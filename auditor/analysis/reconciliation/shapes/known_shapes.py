@@ -33,7 +33,7 @@ def list_unlisted_settings(root: Node, fill: Callable[[str], str] = str) -> Iter
     while pending:
         path, node = pending.pop()
         part = next((each for each in CLOSED if f"{path}.".startswith((f"{each}.", f"{each}/"))), "")
-        is_relevant = not _is_listed(path) if part else any(each.startswith(path) for each in CLOSED)
+        is_relevant = not _is_below_listed(path) if part else any(each.startswith(path) for each in CLOSED)
         if node.is_null or not is_relevant or (path, id(node.entries or node.items or node)) in seen:
             continue
         seen.add((path, id(node.entries or node.items or node)))  # YAML aliases repeat nodes
@@ -54,6 +54,11 @@ def _name_setting(setting: str, part: str) -> str:
     path = setting.partition("=")[0]
     name = (setting if path.endswith(_NAMING_KEYS) else path)[len(part) + 1 :]
     return next(_NAME.finditer(name))[0]
+
+
+def _is_below_listed(path: str) -> bool:
+    """A key can have dots, such as `timeout.reconciliation`, so no node may exist for the listed part of its path."""
+    return any(_is_listed(path[: end.start()]) for end in re.finditer(r"\.|$", path[: _MAX_LENGTH + 1]))
 
 
 def _is_listed(text: str) -> bool:
