@@ -53,7 +53,10 @@ class Drafts:
             for index in question.confirmations:
                 drafts += self.draft_renewal(index)
             return drafts
-        other_answer = next((answer.text for answer in question.answers if answer.type != "confirmation"), "")
+        others = (answer for answer in question.answers if answer.type != "confirmation")
+        other_answer = next(
+            (f"{each.text} `{each.example}`" if each.text.endswith(":") else each.text for each in others), ""
+        )
         # Statements come before the question itself, because they are narrower, and thus true more often.
         parts = self._questions.statements.get(question.id) or self._groups.get(question.id, [])
         for part in filter(self._can_confirm, parts):

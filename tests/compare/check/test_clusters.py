@@ -118,8 +118,9 @@ def test_a_second_cluster_needs_the_policy_and_the_template(in_chart):
     assert statuses() == ("pass", "pass")
 
 
-@pytest.mark.parametrize(("namespace", "status"), [(NAMESPACE, "fail"), ("runners", "pass")])
+@pytest.mark.parametrize(("namespace", "status"), [(NAMESPACE, "fail|unknown"), ("runners", "pass")])
 def test_a_chart_makes_a_cluster_production_only_in_a_production_namespace(namespace, status):
+    """The namespace in the second cluster fails. It is unknown whether the chart runs the image `orders` there."""
     deliver("other", "worker", "name: second", namespace)
     assert statuses() == (status, "pass")
 

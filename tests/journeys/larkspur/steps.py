@@ -36,6 +36,12 @@ def decide_services(gitops: Clone) -> None:
     gitops.edit({"auditor.yaml": [(library, "  larkspur/common: {jobs: []}\n"), (terraform, uncommented)]})
 
 
+def exclude_upload(gitops: Clone) -> None:
+    """Answer the question whether the job that uploads the library deploys to production."""
+    line = 'production: {excluded_jobs: ["larkspur/common#publish.yml/publish"]}'
+    gitops.edit({"auditor.yaml": ("\nscope:\n", f"\nscope:\n  {line}\n")})
+
+
 def _list_edits(text: str) -> Iterator[tuple[str, str, str, str]]:
     """Yield the repository, the file, the instruction and the text to paste of each edit. The last is first, so that
     the numbers of lines stay valid."""

@@ -39,6 +39,7 @@ def see_and_record(team, quarter):
     failed = [row["title"] for row in rows if any(test["status"] == "fail" for test in row["tests"].values())]
     assert failed == [quarter.hotfix.title]
     assert "can be changed without a second person" in team.run(printed.find_command(created, "auditor audit"), 1)
+    steps.exclude_upload(team.clone)
 
     adoption.store_token(team, created, company.ENGINEER)
     steps.merge(team, team.clone, "LRK-500 Audit every night")
@@ -95,6 +96,18 @@ def name_app_of_key(team):
     assert steps.merge(team, team.clone, "LRK-505 Name the App of the deploy key").code == 0
 
 
+def pin_the_library(team, quarter):
+    """Give the true answer about the library, which one person can upload: two services install it by its hash."""
+    questions = json.loads((team.runner.reports / "report.json").read_text())["questions"]
+    answers = {each["id"]: each["answers"] for each in questions}
+    for name in ("api", "worker"):
+        assert "with its hash" in answers[f"larkspur/{name}#package/larkspur-common"][0]["text"]
+        clone = quarter.clones[name]
+        pinned = re.sub(r"(?m)^\S+==\S+", rf"\g<0> --hash=sha256:{'a' * 64}", clone.read("requirements.txt"))
+        clone.edit({"requirements.txt": pinned})
+        steps.merge(team, clone, "LRK-509 Pin the packages by hash")
+
+
 def accept_the_rest(team):
     """Stage 3 needs no token. The team confirms only the bypass lists, which GitHub hides from the night."""
     night = nights.run_night(team, 1)
@@ -147,6 +160,7 @@ def test_tutorial_for_an_organization(tmp_path):
         change_settings(team, quarter, edits)
         require_check(team)
         name_app_of_key(team)
+        pin_the_library(team, quarter)
         accept_the_rest(team)
         enforce(team)
         assert count_runs(team) <= 20

@@ -72,7 +72,7 @@ spec:
         kind, content = "kustomize.toolkit.fluxcd.io/v1\nkind: Kustomization", f"path: ./{self.path}\n  {reference}"
         if packaging == "chart":
             kind = "helm.toolkit.fluxcd.io/v2\nkind: HelmRelease"
-            content = f"chart: {{spec: {{chart: ./{self.path}, {reference}}}}}\n  values: {values or '{}'}"
+            content = f"chart: {{spec: {{chart: ./{self.path}, {reference}, reconcileStrategy: Revision}}}}\n  values: {values or '{}'}"
         content += f"\n  kubeConfig: {{secretRef: {{name: {self.cluster}}}}}" if self.cluster else ""
         return f"""apiVersion: source.toolkit.fluxcd.io/v1
 kind: GitRepository
