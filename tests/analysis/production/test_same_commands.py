@@ -85,7 +85,7 @@ def test_the_same_command_and_target_count(tmp_path, name):
 
 @pytest.mark.parametrize("name", OTHER)
 def test_another_target_does_not_count(tmp_path, name):
-    assert find_outcome(tmp_path, *OTHER[name]) in {"assumed", "no", "question"}
+    assert find_outcome(tmp_path, *OTHER[name]) in {"assumed", "no", "question", "unlisted"}
 
 
 def test_other_code_for_the_same_function_is_a_question(tmp_path):
@@ -112,4 +112,4 @@ jobs:
 def test_the_row_applies_to_gocdnext(tmp_path):
     write_file(tmp_path, ".gocdnext/release.yaml", PIPELINE)
     found = outcomes(collect(tmp_path, ["release/ship"]))
-    assert found == {"ship": "listed-job", "hotfix": "unlisted-same-command", "blog": "assumed"}
+    assert found == {"ship": "listed-job", "hotfix": "unlisted-same-command", "blog": "unlisted"}

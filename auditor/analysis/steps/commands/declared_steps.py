@@ -31,6 +31,7 @@ class DeclaredStep:
         actions = Actions() if is_whole_job else context.actions
         self._touches, self._builds, self._scans = len(actions.touches), len(actions.builds), len(actions.scans)
         self._checks, self._unknown = len(actions.checks), len(actions.unknown_effects)
+        self._unparsed_script = actions.unparsed_script
         self._positions: dict[UnknownCommand, tuple[int, int, bool]] = {}
         """Unknown command -> the number of changes and of requests up to it, and whether its failure fails the job."""
 
@@ -65,6 +66,8 @@ class DeclaredStep:
         replaced = [each for each in unknown if each not in kept]
         actions.unknown_effects[self._unknown :] = kept
         actions.declared_effects += replaced
+        if replaced and not kept:  # the rows also describe a script that could not be parsed
+            actions.unparsed_script = self._unparsed_script
         shown = self.list_changes()
         is_guess = not self._positions and any(each.command in actions.migration_scripts for each in replaced)
         if is_guess and rule.effect in {"migrate", "none", "observe"}:  # only its name suggests the migration

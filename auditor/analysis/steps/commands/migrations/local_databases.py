@@ -8,7 +8,7 @@ from auditor.analysis.steps.commands.checks import smoke_targets
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.vocabulary.purposes import stages_of_arguments
-from auditor.analysis.vocabulary.secrets import is_for_database
+from auditor.analysis.vocabulary.secrets import is_for_database, may_deploy_with
 from auditor.analysis.vocabulary.stages import mentions_production
 from auditor.readers.shell.state import Command
 from auditor.readers.text.files import Unreadable
@@ -24,7 +24,8 @@ _SETTING = re.compile(r"(?i)(?:^|_)DB|DATABASE|GOOSE|FLYWAY|LIQUIBASE|DSN|POSTGR
 _ADDRESS = re.compile(r"(?i)(?:HOST(?:NAME)?|UR[IL]|DSN|STRING)$")
 _LOCAL_HOST = re.compile(r"(?:^|[@/\s=])(?:localhost|127\.0\.0\.1)(?:$|[:/\s?])")
 _MAY_SELECT_HOST = re.compile(r"(?i)[$@]|://|conf|host|server|(?:^| )-[hS]")
-_URL = re.compile(r"[\w+]{1,40}://")
+_URL = re.compile(r"(?<![\w+])(?!file://)[\w+]{1,40}://")
+"""The scheme of a database in a command. `file://` names an input, such as the folder of the migrations."""
 _ALEMBIC_URL = re.compile(r"(?m)^sqlalchemy\.url *= *(.*)")
 _FILE = re.compile(r"(?:file|sqlite3?(?:\+\w+)?):")
 _MODES = ("APP_ENV", "MIX_ENV", "NODE_ENV", "RACK_ENV", "RAILS_ENV")
@@ -62,12 +63,15 @@ def note_server(context: JobContext) -> None:
     context.actions.current[_LOCAL_PORTS] = "elsewhere"
 
 
+def _has_login(context: JobContext) -> bool:
+    return context.actions.has_identity or any(login.target != "registry" for login in context.actions.logins)
+
+
 def _may_have_access(context: JobContext) -> bool:
     """Return whether a job has a credential or a runner with which it may reach another database."""
     actions = context.actions
-    has_login = actions.has_identity or any(login.target != "registry" for login in actions.logins)
     is_isolated = actions.has_temporary_machine and actions.current.get(_LOCAL_PORTS) != "elsewhere"
-    return bool(context.secrets or context.environment or has_login or not is_isolated)
+    return bool(context.secrets or context.environment or _has_login(context) or not is_isolated)
 
 
 def is_for_tests(command: Command, context: JobContext) -> bool:
@@ -86,6 +90,8 @@ def _is_file(command: Command, text: str, context: JobContext) -> bool:
     database's secret. Without an address or any access, the file for Alembic counts."""
     actions = context.actions
     if not actions.has_temporary_machine or actions.current.get(_LOCAL_PORTS) == "elsewhere":
+        return False
+    if _has_login(context) or context.secrets_like(may_deploy_with):  # the migration can run on another machine
         return False
     names = (name for name in (*command.variables, *command.prefix) if _SETTING.search(name) and _ADDRESS.search(name))
     addresses = [*map(command.variable, names), *_URL.findall(text)]

@@ -66,6 +66,7 @@ def test_a_wipe_of_a_test_database_is_harmless(tmp_path, other):
     ("variables", "secret", "url", "expected"),
     [
         ("SQLALCHEMY_DATABASE_URI=sqlite+aiosqlite:///test.db", "", "postgresql://db/shop", None),
+        ("DATABASE_URL=sqlite:///test.db", "CODECOV_TOKEN", "postgresql://db/shop", None),
         ("", "", "sqlite:///test.db", None),
         ("", "DATABASE_URL", "sqlite:///test.db", "fail"),
         ("TEST_DATABASE_URL=sqlite:///test.db", "DB_PASSWORD", "postgresql://db/shop", "fail"),
@@ -76,3 +77,16 @@ def test_a_downgrade_of_sqlite_on_the_runner_is_no_migration(tmp_path, variables
     test = job(step(f"{variables} alembic downgrade -1".strip(), secret))
     write(tmp_path, {"test": test, "deploy": job(DEPLOY, environment="production")})
     assert results(tmp_path, FORWARD).get("test") == expected
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        'migrate -source file://migrations -database "$TARGET" down',
+        "DATABASE_URL=sqlite:///test.db kubectl exec deploy/shop -- alembic downgrade -1",
+        "DB_URI=sqlite:///test.db aws ecs run-task --task-definition migrate",
+    ],
+)
+def test_a_file_on_the_runner_does_not_hide_a_migration_elsewhere(tmp_path, command):
+    write(tmp_path, {"deploy": job(step(command, "AWS_SECRET_ACCESS_KEY"), DEPLOY)})
+    assert results(tmp_path, FORWARD).get("deploy") in {"fail", "unknown"}
