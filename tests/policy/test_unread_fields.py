@@ -41,6 +41,7 @@ FOR_READERS = {
         "delivery.unread_revision.is_range",
     },
     "what the table of services is built from": {
+        "exemption.lifts_attestations",
         "pipeline_file.skipped_deployments",
         "workload.containers.unsafe_migration",
     },
