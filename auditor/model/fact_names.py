@@ -64,6 +64,7 @@ FIELD_NAMES: Mapping[str, str] = {
     "moving": "mutable reference",
     "one_of": "alternative approvals",
     "ownerships": "code owners",
+    "pattern": "image pattern",
     "pins": "conditions",
     "predicate_type": "type of the attestation",
     "publishes": "published images",
