@@ -22,6 +22,7 @@ listed:
   - '.*ignoreDifferences\..*s=[./]spec[./]template[./]spec[./]containers(/\d+/|\[\d*\]\??\.)resources[^,|]*'
   - '.*ignoreDifferences\..*s=\.spec\.template\.spec\.containers\[\d*\]\??\.env\[\]\?? ?\| ?select\(\.name ?(== ?"\w+"|\| ?startswith\("\w+"\))\)'
   - 'metadata\.annotations\.argocd\.argoproj\.io/(compare-options|manifest-generate-paths|refresh|sync-wave|tracking-id)'
+  - 'metadata\.annotations\.argocd\.argoproj\.io/skip-reconcile=false'
   - 'metadata\.annotations\.argocd\.argoproj\.io/sync-options=((?!Force=true)\w+=\w+,? *)*'
   - 'metadata\.annotations\.helm\.sh/(chart|resource-policy)'
   - 'metadata\.annotations\.kustomize\.toolkit\.fluxcd\.io/(prune|substitute|ssa=(?i:merge|override))'

@@ -194,13 +194,14 @@ class CheckedOutCode(Struct):
         may_be_own = any(not text or OWN in text for text in ref.texts)
         self.revisions.append(Revision(folder, inputs, at, is_certain, may_be_own))
 
-    def apply_patch(self, files: Iterable[str], folder: str, at: At) -> None:
+    def apply_patch(self, program: str, files: Iterable[str], folder: str, at: At) -> None:
         """Record `git apply`, `git am` or `patch`. Only a patch in the repository was reviewed with the commit."""
         paths = (self.context.find_own_path(self.resolve_path(folder, name)) for name in files if _PATCH.search(name))
         if any(self.context.workspace.path(path.partition("*")[0].rstrip("/") or ".") for path in paths if path):
             return
         inputs = [Input(type="file", name="patch", origin="unknown", source=explain_input("patch"), at=at)]
-        self._code.append(_Code(self.find_root(folder), inputs, is_merged=True))
+        if program != "git":  # its unlisted subcommand is an input already
+            self._code.append(_Code(self.find_root(folder), inputs, is_merged=True))
         self.revisions.append(Revision(self.find_root(folder), inputs, at))
 
     def list_stored(self, value: Traced, kind: InputType, at: At) -> Iterator[Input]:

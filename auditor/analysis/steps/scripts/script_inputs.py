@@ -484,7 +484,7 @@ class ScriptInputs(Struct, kw_only=True):
                 folder = self.code.resolve_path(self.folder, target)
                 self.code.check_out(folder, EMPTY, chosen(*origins), at, is_certain=False)
             elif name in {"git", "patch"} and {"--abort", "--check", "--stat"}.isdisjoint(texts):
-                self.code.apply_patch([*texts, *self._templates], self.folder, at)
+                self.code.apply_patch(name, [*texts, *self._templates], self.folder, at)
         elif name not in {"echo", "gh", "git", "printf"} and (origins := outsider_texts.find_package(arguments)):
             self.code.check_out(_INSTALLED, EMPTY, chosen(*origins), at)
             self.code.note_command(_INSTALLED)
