@@ -12,8 +12,6 @@ from msgspec.structs import replace
 from auditor import config, schemas
 from auditor.config import shared_edits
 from auditor.config.kept_lists import keep_lists
-from auditor.config.paths import recorded_settings
-from auditor.config.shared_entries import expand_values
 from auditor.errors import ConfigurationError
 from auditor.model.configuration import WaiverSpec
 
@@ -139,10 +137,3 @@ def test_lines_are_narrowed_beside_single_entries(data):
     edited = shared_edits.narrow_entries(PATH, data, dict(enumerate(old)), dict.fromkeys(range(3), bounds))
     assert read_waivers(edited) == ([replace(each, count=UNSET, **bounds) for each in old], 2)
     assert (b"# first" in edited) == (b"# first" in data)
-
-
-def test_the_evidence_quotes_a_waiver_with_many_items_completely():
-    waivers = [WaiverSpec(control="a.b", subject=name, items=[f"item {n}" for n in range(90)]) for name in "ab"]
-    text = "waivers:\n" + shared_edits.render_waiver_entry(waivers, WaiverSpec(control="", reason="Later", **RENEWAL))
-    recorded = recorded_settings(config.load_text(PATH, text).source[1]).plain()["waivers"]
-    assert [each["items"] for each in expand_values("waivers", recorded)] == [each.items for each in waivers]

@@ -230,7 +230,7 @@ def test_earlier_evidence_keeps_teams_or_replaces_them_with_a_gap(read):
     evidence = read(repositories=(PAY, "my-org/shop"))
     selected = select_facts(evidence, local, wide=False)
     assert set(selected.team) == set(evidence.team) and list(selected.repository_access) == [ACCESS]
-    outdated = with_gaps(selected, "It is too old.")
+    outdated = with_gaps(selected, "It is too old.", "earlier-evidence.unusable")
     assert [path for kind, path in gaps(outdated) if kind == "team"] == ["organization"]
 
 
