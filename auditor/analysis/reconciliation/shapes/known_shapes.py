@@ -37,7 +37,7 @@ def list_unlisted_settings(root: Node, fill: Callable[[str], str] = str) -> Iter
         if node.is_null or not is_relevant or (path, id(node.entries or node.items or node)) in seen:
             continue
         seen.add((path, id(node.entries or node.items or node)))  # YAML aliases repeat nodes
-        children = [(key, value) for key, value in node.pairs()]
+        children = list(node.pairs())
         children += [(item.text_at("kind"), item) for item in node.children()]
         pending += [(f"{path}.{key}".strip("."), child) for key, child in reversed(children)]
         if part and node.kind == "scalar" and not _is_listed(setting := f"{path}={fill(node.text)}"):

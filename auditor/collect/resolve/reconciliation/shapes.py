@@ -57,7 +57,8 @@ class Shapes:
 
     def list_bypassed(self, item: Unaccounted) -> Iterator[Asked]:
         """Yield an item for each rollout whose canary Service a route names, or whose Deployment a job changes."""
-        reason = f"{item.kind[:1].upper()}{item.kind[1:]} `{item.name}` uses `{item.text}` directly, which may bypass the steps of its rollout."
+        kind = "Job" if item.job else item.kind
+        reason = f"{kind} `{item.name}` uses `{item.text}` directly, which may bypass the steps of its rollout."
         edit = Answer(
             type="edit", text=f"Leave `{item.text}` to the rollout. Only its controller may route to it or scale it."
         )

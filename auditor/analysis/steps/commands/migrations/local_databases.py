@@ -98,8 +98,8 @@ def _is_file(command: Command, text: str, context: JobContext) -> bool:
     if not addresses and command.name == "alembic" and not _may_have_access(context):
         with suppress(Unreadable):
             addresses = _ALEMBIC_URL.findall(context.read_text("alembic.ini", command.files) or "")
-    has_login = context.has_database_login(text)
-    return bool(addresses) and all(map(_FILE.match, addresses)) and not (has_login or context.environment)
+    may_reach_database = context.has_database_login(text) or context.environment
+    return bool(addresses) and all(map(_FILE.match, addresses)) and not may_reach_database
 
 
 def is_temporary(command: Command, text: str, context: JobContext) -> bool:
