@@ -5,6 +5,7 @@ from msgspec import UNSET
 
 from auditor.analysis.reconciliation.shapes.cluster_changes import list_client_commands, may_change_workload
 from auditor.analysis.reconciliation.shapes.known_shapes import list_unlisted_settings
+from auditor.analysis.reconciliation.shapes.migrations import is_harmless_sql
 from auditor.analysis.reconciliation.shapes.mounted_programs import list_mounted_programs
 from auditor.analysis.rollouts.query_shapes import find_unlisted_query
 from auditor.readers.text.yaml import parse
@@ -142,3 +143,8 @@ def test_an_object_that_refers_to_a_workload_needs_a_listed_kind_or_listed_keys(
 )
 def test_a_query_must_be_parsed_and_able_to_select_the_new_pods(provider, query, expected):
     assert find_unlisted_query(provider, [query]) == expected
+
+
+def test_a_query_that_creates_a_table_is_not_harmless():
+    assert is_harmless_sql("SELECT 'into' FROM carts; INSERT INTO carts VALUES (1)")
+    assert not is_harmless_sql("SELECT *\nINTO copy FROM carts")

@@ -52,7 +52,8 @@ def is_harmless_sql(text: str) -> bool:
     code = re.sub(r"'[^']*'|--.*", "", text).lower()
     code = re.sub(r"(?m)^\s*\\.*", r"\g<0>;", code)  # a command of psql ends with its line
     statements = [" ".join(each.split()) for each in code.split(";") if each.strip()]
-    return bool(statements) and all(each.startswith(_STATEMENTS) for each in statements)
+    creates_table = any(each.startswith("select") and " into " in each for each in statements)
+    return bool(statements) and not creates_table and all(each.startswith(_STATEMENTS) for each in statements)
 
 
 def is_safe_setting(name: str, value: str) -> bool:
