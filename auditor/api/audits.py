@@ -5,6 +5,7 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
+from auditor.analysis.scope.services import reject_wrong_services
 from auditor.api import publication, recent
 from auditor.api.alerts import Alerts
 from auditor.api.collection import collect_project
@@ -70,6 +71,8 @@ def audit(
             evidence = collect_project(
                 project, run, probe=probe, cache=history.cache, store=str(store or ""), use_store=save
             )
+        if not history.has_store:  # with a store, a moved folder gives a question, so that no run is missing
+            reject_wrong_services(evidence)
         history.prepare(evidence)
         with LoadedPolicies(with_engine_hash=with_engine_hash or history.has_store or bool(publish)) as loaded:
             evaluated = run_policies(evidence, project.library, run, loaded=loaded)

@@ -116,7 +116,8 @@ def edit_baseline(project: Project, evidence: Evidence, entries: Mapping[Key, Kn
     remaining = dict(zip(entries, _shorten(entries.values(), configuration), strict=True))
     whole = baseline.render(remaining.values(), origin).encode()
     changed = {}
-    for index, current in enumerate(with_current_ids(evidence.known, evidence, project.library)):
+    written = evidence.known[: len(configuration.known)]  # an upgrade can add entries
+    for index, current in enumerate(with_current_ids(written, evidence, project.library)):
         text = baseline.render_entries([remaining.pop(current.key)] if current.key in remaining else [])
         if text != baseline.render_entries([configuration.known[index]]):
             changed[index] = text

@@ -12,7 +12,7 @@ from auditor.collect.clusters.proposals import ClusterProposal
 from auditor.collect.discover import DiscoveryResult
 from auditor.collect.proposals import Answers, Candidate, Proposal, fits_reviewed
 from auditor.config.names import correct_names
-from auditor.model.configuration import Production, Scope, ServiceEntry, Stage
+from auditor.model.configuration import Production, Scope, Stage
 from auditor.readers.text.flow_style import flow_style
 
 _HEAD = "# To list the missing sources and permissions, run `auditor doctor`."
@@ -143,7 +143,9 @@ def format_declarations(answers: Answers, existing: Scope | None = None) -> Iter
         yield f"process: {process}  # who approves production: people at a gate (gated), or the reviewer (reviewed)"
     else:
         yield from (_PROCESS[fits_reviewed(answers.proposals)], "# process: reviewed")
-    declared: Mapping[str, ServiceEntry] = (existing and existing.services) or {}
+    declared = dict((existing and existing.services) or {})
+    for repository, own in ((existing and existing.named_services) or {}).items():
+        declared |= {f"{repository}:{name}": entry for name, entry in own.items()}
     written = [f"  {format_entry(name, entry)}" for name, entry in declared.items()]
     undecided: list[str] = []
     for proposal in answers.proposals:
@@ -151,11 +153,8 @@ def format_declarations(answers: Answers, existing: Scope | None = None) -> Iter
             written += [f"  {line}" for line in _format_entry(proposal, entry)]
         elif proposal.has_content:
             undecided += _format_entry(proposal, proposal.candidates)
-        elif proposal.images and not proposal.has_entry:
-            undecided += _format_entry(proposal, [])
+        undecided += proposal.services
     yield _SERVICES
-    for proposal in (each for each in answers.proposals if each.has_entry):
-        yield f"# Add this key to the entry of {flow_style(proposal.key)}: {_format_images(proposal)}"
     yield from [_UNDECIDED] if undecided else []
     if written:
         yield from ("services:", *written, *(f"  # {line}" for line in undecided))
@@ -171,7 +170,7 @@ def _format_entry(proposal: Proposal, candidates: Sequence[Candidate]) -> Iterat
     def explain(line: str, candidate: Candidate) -> str:
         return f"{line}  # {candidate.evidence}" if candidate.reason else line
 
-    if (found := proposal.without_deployment) and not (candidates or proposal.images):
+    if (found := proposal.without_deployment) and not candidates:
         yield f"{format_entry(proposal.key, found.entry)}  # {proposal.doubt or found.evidence}"
         return
     yield f"{flow_style(proposal.key)}:" + (f"  # {proposal.doubt}" if proposal.doubt else "")
@@ -186,14 +185,6 @@ def _format_entry(proposal: Proposal, candidates: Sequence[Candidate]) -> Iterat
         yield from ("  jobs:", *(explain(f"    - {flow_style(job.pattern)}", job) for job in jobs))
     elif not systems:
         yield "  jobs: []"
-    if proposal.images:
-        yield f"  # {_format_images(proposal)}"
-
-
-def _format_images(proposal: Proposal) -> str:
-    return (
-        f"images: {flow_style(list(proposal.images))}  # production runs these; keep those that this repository builds"
-    )
 
 
 def _format_production(production: Production, cluster: ClusterProposal) -> Iterator[str]:

@@ -30,9 +30,9 @@ from auditor.analysis.scope.services import find_service
 from auditor.collect.change_proposals import ChangeProposal
 from auditor.collect.clusters.proposals import ClusterProposal
 from auditor.collect.resolve.entries.non_production import find_used_repositories
-from auditor.collect.resolve.releases.hidden_names import list_possible_images
 from auditor.collect.resolve.services.other_systems import find_platform
 from auditor.collect.resolve.services.production_jobs import list_changes
+from auditor.collect.service_proposals import propose_services
 from auditor.config.services import MAX_NAME
 from auditor.discovery.platforms import PLATFORMS
 from auditor.evidence.compressed import with_entries
@@ -125,10 +125,10 @@ class Proposal(Struct, frozen=True, kw_only=True):
     """Whether the user wants to decide later."""
     without_deployment: NoDeployment | None = None
     """What the evidence suggests if it has no candidate. None if it suggests no entry."""
-    images: Sequence[str] = ()
-    """The images in production that its jobs may push under a name that the files do not show."""
+    services: Sequence[str] = ()
+    """The lines that would declare its single services."""
     has_entry: bool = False
-    """Whether auditor.yaml already has its entry, so that only `images` is proposed."""
+    """Whether auditor.yaml already has its entry, so that only `services` are proposed."""
 
     @property
     def key(self) -> str:
@@ -187,10 +187,12 @@ class Answers(Struct, frozen=True, kw_only=True):
 
 
 def list_proposals(evidence: Evidence, platforms: Mapping[str, _PlatformFiles], own: str = "") -> list[Proposal]:
-    """Return a proposal for each repository whose entry is missing, or lacks `images`. `platforms`: name of each
+    """Return a proposal for each repository that lacks its entry, or that of a service. `platforms`: name of each
     checkout -> the platforms that have files in it. `own`: the repository of auditor.yaml."""
     jobs = _index_jobs(evidence)
-    images = list_possible_images(evidence)
+    services: dict[str, list[str]] = {}
+    for repository, line in propose_services(evidence):
+        services.setdefault(repository, []).append(line)
     gaps_in_files = [gap for gap in evidence.gaps if gap.kind in _GAPS_THAT_HIDE_JOBS]
 
     new_entries = []
@@ -201,7 +203,7 @@ def list_proposals(evidence: Evidence, platforms: Mapping[str, _PlatformFiles], 
             candidates=_list_candidates(name, evidence, jobs, platforms),
             jobs=[local_name(identity) for identity in job_ids],
             counted=_list_counted(job_ids, evidence),
-            images=images.get(name, ()),
+            services=services.pop(name, ()),
             doubt=_explain_unread_files(name, gaps_in_files, evidence),
         )
         new_entries.append(proposal)
@@ -211,12 +213,8 @@ def list_proposals(evidence: Evidence, platforms: Mapping[str, _PlatformFiles], 
     if has_production:
         new_entries = _complete_undeployed(new_entries, evidence, own)
 
-    images_for_existing_entries = [
-        Proposal(repository=name, jobs=(), images=image_names, has_entry=True)
-        for name, image_names in images.items()
-        if find_service(evidence.scope, name) is not None
-    ]
-    return new_entries + images_for_existing_entries
+    others = [Proposal(repository=name, jobs=(), services=lines, has_entry=True) for name, lines in services.items()]
+    return new_entries + others
 
 
 def compare_entries(proposals: Sequence[Proposal], evidence: Evidence) -> list[Proposal]:
@@ -518,7 +516,7 @@ def _explain_effect_on_production(
         return "its content is deployed to production"
     if reason := needed_by_production.get(proposal.repository.lower()):
         return reason
-    return "production may run an image that it pushes" if proposal.images else ""
+    return "production may run a service that it builds" if proposal.services else ""
 
 
 # The comparison with the second audit

@@ -187,5 +187,5 @@ def _read_with(scope: Scope, resolved: Resolved, library: Library) -> dict[str, 
 
     parameters = (RISK_PARAMETER, OLDER_PARAMETER)
     read = {".".join(("controls.parameters", *name)): parameter(name, resolved, library) for name in parameters}
-    read |= {"services": scope.services, "process": scope.process}
+    read |= {"services": (scope.services, scope.named_services), "process": scope.process}
     return baseline_evidence.collection_settings(scope) | read

@@ -426,7 +426,7 @@ def _mark_transient_gaps(
 
 def _verify_entries(plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> list[Gap | Assumed]:
     """Return the problems of the entries: the jobs and repositories that do not exist."""
-    if not context.scope.services:
+    if not (context.scope.services or context.scope.named_services):
         return []
     from auditor.collect.resolve.entries.verification import Audited, verify_entries
 
@@ -451,6 +451,7 @@ def _verify_entries(plan: Plan, context: CollectContext, gathered: EvidenceBuild
         is_fixed=bool(hosted) and not configuration.omits_sources,
         rejected={name for name, file in with_entries(gathered.facts["pipeline_file"], "refused") if file.refused},
         get_title=lambda job_id: gathered.facts["job"][job_id].check,
+        checkouts={name: place.root for name, place in context.by_name.items()},
     )
     return list(verify_entries(context.scope, audited, gathered.gaps))
 

@@ -111,6 +111,33 @@ def find_new_non_production(old: Scope, new: Scope, repositories: Iterable[str])
     return list(dict.fromkeys(each.name for each in found if each and each.entry.production is False))
 
 
+def find_changed_services(old: Scope, new: Scope) -> Iterator[tuple[str, ServiceEntry | None, ServiceEntry | None]]:
+    """Yield the key of each single service whose entry differs, with the entry before and after a change."""
+    before, after = (
+        {
+            f"{repository}:{name}": entry
+            for repository, own in (scope.named_services or {}).items()
+            for name, entry in own.items()
+        }
+        for scope in (old, new)
+    )
+    for key in sorted({*before, *after}):
+        if before.get(key) != after.get(key):
+            yield key, before.get(key), after.get(key)
+
+
+def describe_weaker_service(was: ServiceEntry | None, now: ServiceEntry | None) -> str:
+    """Return why an edit of the entry of a single service relaxes the audit, "" if it does not."""
+    if now is not None and now.production is False:
+        return "it has `production: false`"
+    if was is None or was.production is False:
+        return "it has `images: []`" if now is not None and now.images == [] else ""
+    if now is None:
+        return "its entry is removed"
+    has_fewer_images = {*(was.images or ())} - {*(now.images or ())} or now.images == [] != was.images
+    return "it has another `path`" if was.path != now.path else "it has fewer `images`" if has_fewer_images else ""
+
+
 def describe_process(name: str, process: Process, verb: str) -> str:
     """Return "`process` changed from gated to reviewed". `name`: the entry, or "" for the top level."""
     former = "gated" if process == "reviewed" else "reviewed"

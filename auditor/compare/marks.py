@@ -31,7 +31,7 @@ def find_changed_cells(old: Report, new: Report, renamed: Mapping[str, str]) -> 
         return
     was_shown, shown = ([row for row in it.shown if row.kind == "service"] for it in (old.readiness, new.readiness))
     before = _Earlier(was_shown, renamed)
-    running = {image for row in shown for image in row.images or ()}
+    running = {image for row in shown if not row.assumed for image in row.images or ()}
     replaced = {
         rename_id(subject, renamed): row
         for row in was_shown
@@ -40,6 +40,8 @@ def find_changed_cells(old: Report, new: Report, renamed: Mapping[str, str]) -> 
     }
     for row in shown:
         earlier = before.find(row) or [replaced[each] for each in _list_workloads(row, new) if each in replaced]
+        if row.assumed:  # a service that leaves production keeps its folder, but loses no evidence
+            earlier = [each for each in earlier if each.assumed]
         for family in PREREQUISITE_FAMILIES.values() if earlier else ():
             former = min(earlier, key=lambda each: MARKS.index(each.prerequisites[family].mark))
             was, now = former.prerequisites[family], row.prerequisites[family]
@@ -63,13 +65,15 @@ class _Earlier:
 
     def find(self, row: ReadinessRow) -> list[ReadinessRow]:
         """Return the services with an image of a service, because its name changes if its repository gets a second one.
-        If the images of either side are unknown, return those of its repository."""
+        If the images of either side are unknown, return those with its folder, or else those of its repository."""
         if same := [self._by_image[image] for image in row.images or () if image in self._by_image]:
             return same
         if row.name in self._by_name:
             return [self._by_name[row.name]]
         neighbors = self._by_repository.get(row.repository or row.name, [])
-        return [each for each in neighbors if not (row.images and each.images)]
+        neighbors = [each for each in neighbors if not (row.images and each.images)]
+        in_folder = [each for each in neighbors if row.folder and each.folder == row.folder]
+        return in_folder or [each for each in neighbors if not (each.assumed or (row.folder and each.folder))]
 
 
 def rename_row(row: ReadinessRow, renamed: Mapping[str, str]) -> ReadinessRow:

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from msgspec import Struct
 
-from auditor.analysis.readiness.identities import find_renamed_marks
+from auditor.analysis.readiness.identities import find_moved_ids
 from auditor.compare.causes import FindPath
 from auditor.compare.causes.context import CheckCommits, Policies
 from auditor.compare.facts import Changes
@@ -79,7 +79,8 @@ class Sides(Struct, frozen=True, dict=True):
     @cached_property
     def all_renamed(self) -> dict[str, str]:
         """`renamed` with the renames that the facts and the table of services show."""
-        in_table = find_renamed_marks(self.old, self.new)
+        before = {result.subject for result in self.old.results}
+        in_table = {old: new[0] for old, new in find_moved_ids(self.new, before).items() if old in before}
         in_facts = self.changes.renamed if self.changes is not None else {}
         return {**self.renamed, **in_facts, **in_table}
 

@@ -36,7 +36,7 @@ from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leaver
 from auditor.config.names import check_scope_names
 from auditor.config.responses import check_responses
 from auditor.config.scope_merging import complete_scope, declares_stages, merge_production
-from auditor.config.services import check_layout, check_services, locate_services
+from auditor.config.services import check_layout, check_named_services, check_services, locate_services
 from auditor.config.tools import ToolFile, read_tools
 from auditor.config.waivers import check_waivers
 from auditor.errors import ConfigurationError
@@ -384,6 +384,7 @@ def _create_configuration(path: Path, data: bytes, document: Node, *, alone: boo
     scope_fields |= {
         "has_leavers": True if leavers is not None else UNSET,
         "services": services or UNSET,
+        "named_services": check_named_services(root.services, document) or UNSET,
         "process": root.process if "process" in places else UNSET,
         "tools": {file.name: file.hash_content() for file in tools} or UNSET,
         "standard_authors": root.changes.standard if root.changes and root.changes.standard else UNSET,

@@ -1,5 +1,6 @@
 """Check `services` in `auditor.yaml`. Whether its repositories and jobs exist is checked when they were read."""
 
+import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase
@@ -17,6 +18,8 @@ from auditor.readers.text.yaml import Node
 MAX_NAME = 100
 """Most characters in `deployed_by`."""
 _SYSTEM_KEYS = ("branch", "tags", "environment")
+_NAMED_SERVICE = re.compile(r"((?:[\w.-]+/)*[\w.-]+):(\w[\w./-]*)(?<!\.git)")
+"""The key for one service, such as `my-org/shop:api`."""
 _ACTIONS = frozenset({"githubactions", "githubaction", "actions", "gha"})
 _NO_SYSTEM = frozenset({"none", "nothing", "no", "false", "yes", "true"})
 _EXAMPLE = "Write one line for each repository below `services:`, such as `my-org/shop: {jobs: [deploy.yml/deploy]}`."
@@ -35,24 +38,63 @@ def check_layout(root: Node) -> None:
         raise Mismatch("services must be a mapping from repositories to their entries", section, _EXAMPLE)
     for name, entry in section.pairs():
         if entry.entries is None:
-            problem = (
-                "is not below a repository"
-                if name in ServiceEntry.__struct_fields__
-                else "needs `jobs` or `deployed_by`"
-            )
-            raise Mismatch(f"services: `{name}` {problem}", section, _EXAMPLE, place=section.keys[name])
+            problem, hint = "needs `jobs` or `deployed_by`", _EXAMPLE
+            if name in ServiceEntry.__struct_fields__:
+                problem = "is not below a repository"
+            elif _NAMED_SERVICE.fullmatch(name):
+                problem, hint = "needs `path`", f"Write `{name}: {{path: FOLDER}}`."
+            raise Mismatch(f"services: `{name}` {problem}", section, hint, place=section.keys[name])
+
+
+def check_named_services(services: Mapping[str, ServiceEntry], root: Node) -> dict[str, dict[str, ServiceEntry]]:
+    """Return the entries of single services, by repository and name in lowercase. Raises Mismatch for an invalid one."""
+    section = root.get("services") or root
+    checked: dict[str, dict[str, ServiceEntry]] = {}
+    for key, entry in services.items():
+        if not (match := _NAMED_SERVICE.fullmatch(key.lower())):
+            continue
+        node, own = section.get(key) or section, checked.setdefault(match[1], {})
+        if match[2] in own:
+            raise Mismatch(f"services: `{key}` has two entries", section, "Combine them.", place=section.keys[key])
+        if other := next((each for each, _ in node.pairs() if each not in ("path", "images", "production")), ""):
+            message = f"services: `{key}` is one service, so it cannot have `{other}`"
+            raise Mismatch(message, node, f"Move `{other}` to an entry for `{match[1]}`.", place=node.keys[other])
+        if entry.production is False:
+            _check_non_production(key, node)
+        elif not (entry.path or entry.images):
+            hint = "Add its folder, such as `path: services/api`. To remove its row, write `production: false`."
+            raise Mismatch(f"services: `{key}` needs `path`", section, hint, place=section.keys[key])
+        _check_links(key, entry, node)
+        own[match[2]] = replace(entry, path=_check_path(key, entry.path, node))
+    return checked
+
+
+def _check_path(name: str, path: str, node: Node) -> str:
+    """Return a path without `./` and a final slash. Raises Mismatch if it is outside of the repository."""
+    path = posixpath.normpath(path.strip().replace("\\", "/")) if path else ""
+    if path.startswith("/") or path.split("/")[0] == "..":
+        hint = "Write the path from the root of the repository, such as `services/api`."
+        raise Mismatch(f"services: `path` of `{name}` is outside of its repository", node.get("path") or node, hint)
+    return path
 
 
 def check_services(
     services: Mapping[str, ServiceEntry], root: Node, evaluated: Sequence[str]
 ) -> dict[str, ServiceEntry]:
-    """Return the entries with the alternatives in their jobs expanded. `evaluated`: `scope.production.repositories`.
-    Raises Mismatch for an invalid entry."""
+    """Return the entries of repositories, with the alternatives in their jobs expanded. `evaluated`:
+    `scope.production.repositories`. Raises Mismatch for an invalid entry."""
     section = root.get("services") or root
     spellings: dict[str, str] = {}
     checked = {}
     for name, entry in services.items():
         node = section.get(name) or section
+        if _NAMED_SERVICE.fullmatch(name):
+            continue
+        if node.get("path") is not None:
+            hint = f"Add the name of the service to the key, as in `{name}:api: {{path: services/api}}`."
+            raise Mismatch(
+                f"services: `{name}` is a repository, so it has no `path`", node, hint, place=node.keys["path"]
+            )
         if not name or re.search(r"[\s#:@,{}]|^/|/$|\.git$", name):
             hint = "Write the name of one repository, such as `my-org/shop`, or a glob, such as `my-org/api-*`."
             raise Mismatch(f"services: `{name}` is not a repository", section, hint, place=section.keys[name])
@@ -94,7 +136,8 @@ def locate_services(root: Node, source: str) -> Iterator[tuple[str, At]]:
     if section is not root:
         yield "services", at(section, root.keys["services"][0])
     for name, entry in section.pairs() if section is not root else ():
-        yield f"services.{name}", at(entry, section.keys[name][0])
+        key = name.lower() if _NAMED_SERVICE.fullmatch(name) else name
+        yield f"services.{key}", at(entry, section.keys[name][0])
         for key in _SYSTEM_KEYS:
             if (value := entry.get(key)) is not None:
                 yield f"services.{name}:{key}", at(value, value.line)
@@ -124,7 +167,7 @@ def _check_non_production(name: str, node: Node) -> None:
     """Raise Mismatch if an entry with `production: false` has another key."""
     if key := next((key for key, _ in node.pairs() if key != "production"), ""):
         message = f"services: `{name}` has `production: false`, so it cannot have `{key}`"
-        hint = f"If nothing in the repository reaches production, remove `{key}`. Otherwise, remove `production`."
+        hint = f"If it does not reach production, remove `{key}`. Otherwise, remove `production`."
         raise Mismatch(message, node, hint, place=node.keys[key])
 
 

@@ -63,10 +63,14 @@ class Stage(Record, frozen=True, kw_only=True):
 
 
 class ServiceEntry(Record, frozen=True, kw_only=True):
-    """Everything that deploys a repository to production. It needs `jobs`, `deployed_by` or both, or else
-    `production: false`. An entry cannot hide a job that uses a production environment or credential, or a deployment
-    that GitHub has recorded."""
+    """One service, or everything that deploys a repository to production. The entry of a service has a key such as
+    `my-org/shop:api`, and accepts only `path`, `images` and `production`. That of a repository needs `jobs`,
+    `deployed_by` or both, or else `production: false`. An entry cannot hide a workload in production, a job that uses a
+    production environment or credential, or a deployment that GitHub has recorded."""
 
+    path: str = ""
+    """Folder of a service in its repository, such as `services/api`, or `.` for the root. The migrations in this folder
+    belong to the service."""
     jobs: list[str] = []
     """All jobs of the repository that change production, written as in `scope.production.jobs`. Write `[]` if there are
     none."""
@@ -89,7 +93,7 @@ class ServiceEntry(Record, frozen=True, kw_only=True):
     production: bool | msgspec.UnsetType = msgspec.UNSET
     """`false` if nothing in the repository reaches production. It then has no production branch, and its branch rules,
     code owners and changes are not evaluated. If it deploys, or if a production job uses one of its branches or tags,
-    the audit reports this. The entry can have no other key."""
+    the audit reports this. For one service, `false` removes its assumed row. The entry can have no other key."""
 
     @property
     def tag_patterns(self) -> list[str]:
@@ -237,7 +241,9 @@ class Scope(CommonScope, frozen=True, kw_only=True):
     tools: dict[str, str] | msgspec.UnsetType = msgspec.UNSET
     """Each file with descriptions of `tools`, with a hash of these descriptions. Missing if there are none."""
     services: dict[str, ServiceEntry] | msgspec.UnsetType = msgspec.UNSET
-    """`services`. Missing if there are none."""
+    """The entries of repositories in `services`. Missing if there are none."""
+    named_services: dict[str, dict[str, ServiceEntry]] | msgspec.UnsetType = msgspec.UNSET
+    """The entries of single services in `services`: repository in lowercase -> name -> entry. Missing if there are none."""
     process: Process | msgspec.UnsetType = msgspec.UNSET
     """`process`. Missing if it is not set."""
     running: RunningScope | msgspec.UnsetType = msgspec.UNSET

@@ -30,7 +30,8 @@ class ReadinessCell(Record, frozen=True, kw_only=True):
     """The state of one prerequisite for one service."""
 
     mark: Mark
-    """`fail`: a critical or high finding shows that the prerequisite does not protect the service; `unknown`: such a
+    """`fail`: a critical or high finding, or the absence of any tool for it, shows that the prerequisite does not
+    protect the service; `unknown`: such a
     result is unknown, an essential part lacks evidence, or only a safeguard is in doubt; `partial`: a safeguard is
     missing, findings are medium, accepted or postponed, a part is unavailable, or a setting turns off or relaxes a
     critical or high control; `not_evaluated`: another system deploys, or no control is selected; `pass`: each essential
@@ -113,10 +114,10 @@ class ReadinessRow(Record, frozen=True, kw_only=True):
 
     name: str
     """ID of the repository or cluster, or `organization`. A service has that of its `repository`. If this has several
-    services, or only the manifests of an image with another name, the last part of the image follows, as in
-    `my-org/shop:api`. A service without a repository has the name of its image."""
+    services, or only the manifests of an image with another name, the name of its entry, image or folder follows, as
+    in `my-org/shop:api`. A service without a repository has the name of its image."""
     kind: RowKind
-    """What the row stands for. Only a `service` is known to change production."""
+    """What the row stands for."""
     ready: bool
     """Whether it is a service that needs at least two people, and that meets all prerequisites."""
     people: Mark
@@ -129,6 +130,13 @@ class ReadinessRow(Record, frozen=True, kw_only=True):
     a running cluster shows the service. Only the services in `Readiness.services` have this field and `images`."""
     images: list[str] | UnsetType = UNSET
     """Names of the first-party images of the service. Empty if it deploys code without a known image."""
+    folder: str | UnsetType = UNSET
+    """The folder of the service in `repository`, `.` for the root. Missing if it is unknown."""
+    assumed: bool | UnsetType = UNSET
+    """`true` if nothing proves or declares that the service runs in production. Missing otherwise."""
+    entry: str | UnsetType = UNSET
+    """The key that declares the service in `services` of auditor.yaml, such as `my-org/shop:api`. Missing if the
+    row stands for a whole repository, or has none."""
     synced: bool | UnsetType = UNSET
     """`true` if Argo CD or Flux applies all workloads of a service in `Readiness.services`. Missing otherwise."""
     deliveries: dict[str, At] | UnsetType = UNSET
@@ -201,8 +209,7 @@ class Readiness(Record, frozen=True, kw_only=True):
     postponed: list[str] = []
     """Prerequisites whose controls only give advice."""
     services: list[ReadinessRow]
-    """One row for each service, and then the repositories and clusters that have results or people of their own. A
-    service is a first-party image that runs in production."""
+    """One row for each service, and then the repositories and clusters that have results or people of their own."""
     unlisted: list[Unlisted] | UnsetType = UNSET
     """What seems to deploy, but has no row. Missing if there is nothing."""
 

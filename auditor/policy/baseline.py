@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 
 def with_current_ids(
-    entries: Iterable[Known], evidence: Evidence, library: Library, marks: Mapping[str, str] | None = None
+    entries: Iterable[Known], evidence: Evidence, library: Library, marks: Mapping[str, list[str]] | None = None
 ) -> list[Known]:
     """Return the entries with the IDs that their controls and resources have in this library and this evidence.
     `marks`: see `FormerSubjects`."""

@@ -34,11 +34,14 @@ from auditor.policy.items.renamed_workflows import RenamedWorkflows
 from auditor.policy.waivers import matches_any
 
 
-def with_ids[T: WaiverSpec](waiver: T, ids: Mapping[str, str]) -> T:
-    """Return a waiver that names its resources by their current IDs. `ids`: former ID -> current ID."""
-    subjects = [ids.get(subject, subject) for subject in waiver.subjects]
-    subjects += [new for old, new in ids.items() if matches_any(subjects, old) and not matches_any(subjects, new)]
-    return replace(waiver, subject=ids.get(waiver.subject, waiver.subject), subjects=subjects)
+def with_ids[T: WaiverSpec](waiver: T, ids: Mapping[str, list[str]]) -> T:
+    """Return a waiver that names its resources by their current IDs. `ids`: former ID -> current IDs."""
+    if waiver.subject:
+        first, *others = ids.get(waiver.subject, [waiver.subject])
+        return replace(waiver, subject="", subjects=[first, *others]) if others else replace(waiver, subject=first)
+    subjects = [each for subject in waiver.subjects for each in ids.get(subject, [subject])]
+    matched = (each for old, new in ids.items() if matches_any(subjects, old) for each in new)
+    return replace(waiver, subjects=[*subjects, *(each for each in matched if not matches_any(subjects, each))])
 
 
 def _completed_renames(evidence: Evidence) -> dict[str, str]:
@@ -58,7 +61,7 @@ class FormerSubjects:
     """Translates the resources in waivers and baselines. `marks`: former -> current IDs of the facts of the table of
     services, which the evidence does not contain."""
 
-    def __init__(self, evidence: Evidence, marks: Mapping[str, str] | None = None) -> None:
+    def __init__(self, evidence: Evidence, marks: Mapping[str, list[str]] | None = None) -> None:
         self._renamed_workflows = RenamedWorkflows(evidence)
         self._ids = marks or {}
         self._renames = _completed_renames(evidence)
@@ -164,7 +167,7 @@ class FormerSubjects:
         parts = parse_pipeline_id(subject)
         if parts and (pipeline := self._find_successor(parts.workflow, parts.label)):
             return pipeline + parts.rest
-        return self._ids.get(subject, subject)
+        return self._ids.get(subject, [subject])[0]
 
     def _find_successor(self, workflow: str, label: str) -> str:
         """Return the pipeline that replaces one that no longer exists, "" unless there is exactly one.

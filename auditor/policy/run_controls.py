@@ -96,7 +96,7 @@ class ControlRun:
         self._skipped: dict[str, dict[Aspect, selection.Skip]] = defaultdict(dict)
         self._excluded: list[ControlResults] = []
         self._table_gaps: list[Gap] = []
-        self.former_marks: Mapping[str, str] = {}
+        self.former_marks: Mapping[str, list[str]] = {}
         """Former ID of a fact of the table -> its current ID."""
         self._select()
         replaced = self._select_replaced()
@@ -188,7 +188,9 @@ class ControlRun:
         """Return whether a control waits for the table of services. Until then, it is not applicable."""
         return bool(self._of_table)
 
-    def evaluate_table(self, facts: Mapping[str, ServiceMark], gaps: list[Gap], former: Mapping[str, str]) -> None:
+    def evaluate_table(
+        self, facts: Mapping[str, ServiceMark], gaps: list[Gap], former: Mapping[str, list[str]]
+    ) -> None:
         """Run the controls that read the table of services. `gaps`: one for each missing mark. `former`: see
         `former_marks`."""
         evidence, self.former_marks = self._evidence, former

@@ -1,9 +1,10 @@
 """The table of services, which all formats show.
 
-`pipelines` and `workloads` find what each repository builds and runs, and `inventory` joins them. `images` groups the
-images that run into services, `attribution` finds the services of each job, and `services` gives each service its own
-footprint. `owners` assigns the results to the rows. `requirements` lists what must have passed for each essential part,
-`weakened` finds the settings that prevent a ✓, `cells` decides the marks, and `rows` adds the people. `controllers`
+`pipelines` and `workloads` find what each repository builds and runs, `candidates` what else may be a service, and
+`inventory` joins them. `images` groups the images that run into services, and `folders` adds the candidates.
+`attribution` finds the services of each job, and `services` gives each service its own footprint. `owners` assigns the
+results to the rows. `requirements` lists what must have passed for each essential part, `weakened` finds the settings
+that prevent a ✓, `cells` decides the marks, `rows` adds the people, and `certainty` applies the doubts. `controllers`
 names what a ✓ assumes to be installed, and `unlisted` what has no row. `provenance` finds the repositories of images in
 registries, and `questions` asks for the code and namespaces that the table lacks. `shares` divides a result among the
 services of one chart or pipeline. `containers` lists what they run, and `deliveries` what applies them. `facts`
@@ -22,6 +23,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.readiness.cells import Cells
+from auditor.analysis.readiness.certainty import Certainty
 from auditor.analysis.readiness.containers import Containers
 from auditor.analysis.readiness.controllers import Controllers
 from auditor.analysis.readiness.deliveries import Deliveries
@@ -116,9 +118,13 @@ class TableOfServices:
 
         def describe(row: ReadinessRow) -> ReadinessRow:
             footprint = services.footprints[row.name]
-            return containers.complete(_describe_service(row, footprint, deliveries), footprint, rows.cells)
+            row = certainty.correct(_describe_service(row, footprint, deliveries), footprint)
+            return containers.complete(row, footprint, rows.cells)
 
-        deliveries = Deliveries(self._evidence, self._sources)
+        deliveries, certainty = (
+            Deliveries(self._evidence, self._sources),
+            Certainty(self._evidence, shared.report, cells),
+        )
         built = rows.build(services.footprints, owners.find, find_requirements)
         shown = rows.sort(describe(row) if row.kind == "service" else row for row in built)
         table = _complete(rows.join(shown, services.of_repository | services.of_cluster), rows)
@@ -128,6 +134,8 @@ class TableOfServices:
 def _describe_service(row: ReadinessRow, footprint: Footprint, deliveries: Deliveries) -> ReadinessRow:
     row = replace(row, deliveries=deliveries.find(footprint) or UNSET)
     row = replace(row, images=sorted(footprint.own_images), synced=footprint.is_only_synced or UNSET)
+    row = replace(row, folder=footprint.folder or UNSET, entry=footprint.entry or UNSET)
+    row = replace(row, assumed=footprint.is_assumed or UNSET)
     if footprint.is_only_running and row.people == "not_evaluated":
         row = replace(row, people="unknown")
     return replace(row, repository="" if footprint.is_only_running else footprint.home)

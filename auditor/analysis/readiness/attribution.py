@@ -3,8 +3,8 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 
+from auditor.analysis.readiness.folders import ImageGroup
 from auditor.analysis.readiness.footprint import Deployment, Footprint
-from auditor.analysis.readiness.images import ImageGroup
 from auditor.analysis.readiness.inventory import Inventory
 from auditor.model.ids import prefixes
 
@@ -15,7 +15,7 @@ class Attribution:
     """The services of images, charts, workloads and jobs. An empty result means that the evidence does not show them."""
 
     def __init__(self, groups: Mapping[str, ImageGroup], inventory: Inventory) -> None:
-        self._inventory = inventory
+        self._inventory, self._groups = inventory, groups
         self.of_image: dict[str, Names] = defaultdict(set)
         self.of_chart: dict[str, Names] = defaultdict(set)
         self._of_variant: dict[str, Names] = defaultdict(set)
@@ -44,6 +44,12 @@ class Attribution:
                 names = unite(self.of_image, [image] if image else footprint.claimed_images)
                 for job in jobs if names else ():
                     self._named[job] |= names
+        self._pushing: set[str] = set()
+        """The jobs and pipelines that push the image of a service, also to an unknown registry."""
+        for name, group in groups.items():
+            for job in (job for candidate in group.list_candidates() for job in candidate.jobs):
+                self._named[job].add(name)
+                self._pushing.add(job)
         self._building = {job: set(names) for job, names in self._named.items()}
         self._direct: dict[Deployment, Names] = {}
         for deployment in (each for footprint in inventory.footprints.values() for each in footprint.deployments):
@@ -75,19 +81,25 @@ class Attribution:
                 found.setdefault(job, set()).update(names)
                 shared.update(() if names else [job])
         if "" in footprint.builders and not footprint.claimed_images:
-            shared |= footprint.builders[""] - {each.job for each in footprint.deployments}
+            named = self._pushing - footprint.nameless_builders
+            shared |= footprint.builders[""] - named - {each.job for each in footprint.deployments}
         return found | {job: set() for job in shared}
 
     def find_for_folders(self, repository: Footprint, services: Names) -> Iterator[tuple[str, Names]]:
-        """Yield each migration folder of a repository with the services whose build context contains it, or with all
-        `services` if none does. An unknown context may contain it."""
+        """Yield each migration folder of a repository with the services in the nearest folder around it. If there is
+        none, yield those whose build context contains it, or else all `services`. An unknown folder may contain it."""
+        by_folder: dict[str, Names] = defaultdict(set)
         by_context: dict[str, Names] = defaultdict(set)
-        for image, contexts in repository.contexts.items():
-            for context in contexts - {""}:
-                by_context[f"{repository.name}/{context}".removesuffix("/.")] |= self.of_image.get(image, set())
-        unknown = services.difference(*by_context.values())
+        for name in services & self._groups.keys():
+            own = self._groups[name].list_candidates()
+            for candidate in (each for each in own if each.repository == repository.name and each.folder):
+                by_folder[f"{repository.name}/{candidate.folder}"].add(name)
+                for context in candidate.contexts or {candidate.folder}:
+                    by_context[f"{repository.name}/{context}".removesuffix("/.")].add(name)
+        unknown = services.difference(*by_folder.values())
         for folder in self._inventory.migration_folders.get(repository.name, ()):
-            containing = unite(by_context, prefixes(folder))
+            nearest = max((path for path in prefixes(folder) if path in by_folder), key=len, default="")
+            containing = by_folder[nearest] if nearest else unite(by_context, prefixes(folder))
             yield folder, containing | unknown if containing else services
 
 

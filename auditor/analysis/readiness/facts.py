@@ -6,6 +6,7 @@ from typing import get_args
 from auditor.analysis.questions.doubts import hash_texts
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.identities import identify_mark
+from auditor.analysis.readiness.reasons import describe_entries
 from auditor.model.control import PEOPLE_CONTROL, PREREQUISITE_FAMILIES
 from auditor.model.evidence import Evidence
 from auditor.model.facts.readiness import KIND, MISSING_MARK, KnownMark, ServiceMark
@@ -56,6 +57,9 @@ class TableFacts:
         """Reason and next step -> the first fact with them, which gives their question its ID."""
         self.questions: dict[str, list[str]] = {}
         """ID of a fact without a mark -> the IDs of the open questions that cause this."""
+        self._with_proof = {
+            row.repository or row.name for row in table.shown if row.kind == "service" and not row.assumed
+        }
         for row in table.shown:
             for family, cell in row.prerequisites.items():
                 if row.kind == "service" or cell.mark == "unknown":
@@ -73,23 +77,31 @@ class TableFacts:
         results = [self._report.results[index] for index in limiting]
         causes = {result.control for result in results if result.findings or result.confirmed_by}
         causes.update(part for part, state in cell.parts.items() if state == "unavailable")
-        mark = _KNOWN.get(cell.mark)
+        mark, reason, step = _KNOWN.get(cell.mark), cell.reason, cell.next_step or _advise(cell, results)
+        names = [row.name, *(row.images or ())]
+        if not (row.assumed and home in self._with_proof):
+            names.append(row.repository or row.name)
+        if row.assumed and cell.mark not in ("pass", "not_applicable"):  # a guess never fails the audit
+            mark, reason, step = None, f"`{row.name}` is only assumed to run in production.", describe_entries(row)
+            limiting = []
+        elif cell.mark == "not_evaluated":
+            reason = f"`{row.name}` was not evaluated. {reason}"
         places = (finding.at for result in results if mark for finding in result.findings)
         self.facts[identity] = ServiceMark(
             at=next(places, None) or self._locate(home),
             service=row.name,
             repository="" if row.is_only_running else home,
-            names=_list_names(row.name, row.repository or row.name, *(row.images or ())),
+            names=_list_names(*names),
             prerequisite=family,
             mark=mark,
-            reason=f"`{row.name}` was not evaluated. {cell.reason}" if cell.mark == "not_evaluated" else cell.reason,
+            reason=reason,
             causes=sorted(causes),
         )
         if mark is None:
             asked = [each for index in limiting if self._limits[index] == "unknown" for each in self._ask(index)]
             if family == "migrations" and row.name in self._unread_code and UNREAD_CODE in self._opened:
                 asked.append(self._opened[UNREAD_CODE])
-            self._add_gap(identity, cell.next_step or _advise(cell, results), asked)
+            self._add_gap(identity, step, asked)
 
     def _name_image(self, row: ReadinessRow) -> str:
         """Return the part of an ID that distinguishes a row from others, also if there are no others yet."""

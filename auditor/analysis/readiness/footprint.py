@@ -21,7 +21,7 @@ class Target(NamedTuple):
 
 
 class Workload(Struct, kw_only=True):
-    """A production workload in a manifest, a chart or a running cluster."""
+    """A workload in a manifest, a chart or a running cluster."""
 
     id: str
     """ID of its results."""
@@ -39,6 +39,12 @@ class Workload(Struct, kw_only=True):
     """Names of its first-party images."""
     main_image: str = ""
     """The image of its first container that is first-party and no init container."""
+    all_images: list[str] = []
+    """Names of the images of all its containers, as they are written if they contain a variable."""
+    has_tag: bool = False
+    """Whether no container has a digest, or a variable that may contain one."""
+    is_possible: bool = False
+    """Whether it is unknown if it belongs to production."""
     is_synced: bool = False
     """Whether a delivery of Argo CD or Flux applies its manifest or chart."""
     is_running: bool = False
@@ -91,6 +97,8 @@ class Footprint(Struct, kw_only=True):
     """Whether it has a row even if all its results pass."""
     builders: dict[str, set[str]] = {}
     """Each image that the repository pushes -> the jobs and pipelines that do so. The key is empty for unknown names."""
+    nameless_builders: set[str] = set()
+    """The jobs and pipelines that push an image of which not even the last part is known."""
     images: set[str] = set()
     """First-party images that it deploys or declares."""
     deployed_images: set[str] = set()
@@ -135,8 +143,6 @@ class Footprint(Struct, kw_only=True):
     migration_folders: set[str] = set()
     deployments: list[Deployment] = []
     """The steps whose effects a repository has."""
-    contexts: dict[str, set[str]] = {}
-    """Each image that a repository builds -> its build contexts. An unknown one is empty."""
     passed_images: set[str] = set()
     """Images whose names its jobs pass to an unread workflow that may push them."""
     applies_terraform: bool = False
@@ -154,7 +160,21 @@ class Footprint(Struct, kw_only=True):
     code: set[str] = set()
     """The repositories with the code of its images."""
     unread_images: list[str] = []
-    """Its own images that no audited repository builds."""
+    """Its own images whose code is in no audited repository."""
+    entry: str = ""
+    """The key that declares it in `services`, such as `my-org/shop:api`."""
+    folder: str = ""
+    """Its folder in `repository`: `.` for the root, "" if it is unknown."""
+    is_proven: bool = True
+    """Whether a workload or a deployment shows that it runs in production."""
+    is_assumed: bool = False
+    """Whether it is neither proven nor declared."""
+    possible_workloads: list[Workload] = []
+    """The workloads that may run it in production, but that no control has evaluated for it."""
+    shares_migrations: bool = False
+    """Whether one of its migration folders also counts for another service."""
+    shared_migrations: list[Workload] = []
+    """The workloads of other services that run these migrations with a command that is not known to be safe."""
 
     @property
     def home(self) -> str:
@@ -188,6 +208,11 @@ class Footprint(Struct, kw_only=True):
         is_unread = self.has_unknown_step or self.migrating_jobs or (self.on_kubernetes and not self.other_workloads)
         has_manifests = self.is_synced or self.on_kubernetes
         return not (has_code or is_unread) and (self.applies_terraform or has_manifests)
+
+    @property
+    def is_own_service(self) -> bool:
+        """Return whether a repository deploys something whose image is unknown, and therefore stands for a service."""
+        return self.kind == "service" and not self.is_infrastructure and (self.deploys_code or not self.images)
 
     def add(self, effect: Footprint) -> None:
         """Add the effect of a deployment."""

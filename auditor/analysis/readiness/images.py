@@ -4,23 +4,11 @@ from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain
 
-from msgspec import Struct
-
 from auditor.analysis.kinds import JOBS
+from auditor.analysis.readiness.folders import Folders, ImageGroup
 from auditor.analysis.readiness.footprint import Workload
 from auditor.analysis.readiness.inventory import Inventory
 from auditor.model.record import group_by
-
-
-class ImageGroup(Struct, kw_only=True, eq=False):
-    """The images of one service."""
-
-    images: list[str]
-    """The images that only this service runs. The first one gives it its name."""
-    workloads: list[Workload]
-    repository: str
-    """The repository that builds the first image, or else the one that declares, describes or deploys it. Empty if only
-    a running cluster shows the image."""
 
 
 class Images:
@@ -55,31 +43,28 @@ class Images:
             if first in self._leaders and second in self._leaders:
                 self._leaders[self._find(first)] = self._find(second)
         groups = [self._build_group(images) for images in group_by(sorted(self._leaders), self._find).values()]
-        running = (group for group in groups if any(each.is_running for each in group.workloads))
-        named = {group.images[0]: group for group in running if not group.repository}
-        with_repository = _join_jobs(group for group in groups if group.repository)
-        describing_others = {
-            workload.repository
-            for group in with_repository
-            for workload in group.workloads
-            if workload.repository != group.repository
-        }
-        for repository, own in group_by(with_repository, lambda group: group.repository).items():
-            if len(own) == 1 and self._has_name_of_repository(own[0], is_shared=repository in describing_others):
-                named[repository] = own[0]
-            else:
-                named |= _name_after_images(repository, own)
+        in_clusters = [
+            group for group in groups if not group.repository and any(it.is_running for it in group.workloads)
+        ]
+        proven = [*in_clusters, *_join_jobs(group for group in groups if group.repository)]
+        by_repository = group_by(Folders(self._inventory, self.built).complete(proven), lambda group: group.repository)
+        named = {group.images[0]: group for group in by_repository.pop("", ())}
+        for repository, own in by_repository.items():
+            first = [group for group in own if group.is_proven] or own  # a guess renames no other service
+            if len(first) == 1 and self._has_name_of_repository(first[0]):
+                named[repository] = first[0]
+            named |= _name_after_images(repository, [group for group in own if group is not named.get(repository)])
         return named
 
-    def _has_name_of_repository(self, group: ImageGroup, *, is_shared: bool) -> bool:
+    def _has_name_of_repository(self, group: ImageGroup) -> bool:
         """Return whether the only service of a repository has its name. A repository that only has the manifests, such
-        as `fleet`, is not what a team calls the service. `is_shared`: it also has the manifests of other services, so a
-        Dockerfile in it does not show which image it builds."""
-        image, repository = group.images[0], self._inventory.footprints[group.repository]
-        is_own_code = not is_shared or repository.name in self._declaring.get(image, ())
-        is_built = image in self.built or (is_own_code and self._inventory.may_build(repository))
-        has_same_name = image.rpartition("/")[2].lower() == repository.name.rpartition("/")[2].lower()
-        return is_built or has_same_name
+        as `fleet`, is not what a team calls the service."""
+        if group.candidate:
+            return (
+                not group.candidate.is_declared or group.candidate.name == group.repository.rpartition("/")[2].lower()
+            )
+        has_same_name = group.images[0].rpartition("/")[2].lower() == group.repository.rpartition("/")[2].lower()
+        return group.images[0] in self.built or has_same_name
 
     def _join_companions(self) -> None:
         """Join the images of one workload. A sidecar of several services joins none of them, and is no service."""
@@ -144,7 +129,17 @@ def _join_jobs(found: Iterable[ImageGroup]) -> list[ImageGroup]:
 
 
 def _name_after_images(repository: str, groups: list[ImageGroup]) -> Mapping[str, ImageGroup]:
-    """Name each service after its repository and the last part of its image, or all of it if needed."""
-    short = {group: group.images[0].rpartition("/")[2] for group in groups}
-    counts = Counter(short.values())
-    return {f"{repository}:{name if counts[name] == 1 else group.images[0]}": group for group, name in short.items()}
+    """Name each service after its repository and its entry or the last part of its image, or all of it if needed."""
+    names = {group: _list_names(group) for group in groups}
+    counts = Counter(short for short, _ in names.values())
+    return {f"{repository}:{short if counts[short] == 1 else long}": group for group, (short, long) in names.items()}
+
+
+def _list_names(group: ImageGroup) -> tuple[str, str]:
+    """Return the short name of a service, and a unique one."""
+    candidate = group.candidate
+    if candidate and candidate.is_declared:
+        return candidate.name, candidate.name
+    if candidate and not group.images:
+        return candidate.name, candidate.folder
+    return group.images[0].rpartition("/")[2], group.images[0]

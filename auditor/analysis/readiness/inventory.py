@@ -3,13 +3,14 @@
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Mapping
 
+from auditor.analysis.readiness.candidates import list_candidates
 from auditor.analysis.readiness.footprint import Footprint, Target, Workload, name_image
 from auditor.analysis.readiness.namespaces import Namespaces
 from auditor.analysis.readiness.pipelines import record_jobs
 from auditor.analysis.readiness.workloads import list_workloads
 from auditor.analysis.scope.declared import matches_images
 from auditor.analysis.scope.first_party import declares_images, is_well_known
-from auditor.analysis.scope.services import find_service, get_entry
+from auditor.analysis.scope.services import find_service, get_entry, list_declared_images
 from auditor.evidence.compressed import with_entries
 from auditor.model.evidence import Evidence
 from auditor.model.ids import container_finder, container_of
@@ -24,9 +25,6 @@ class Inventory:
     def __init__(self, evidence: Evidence, sources: Mapping[str, Source]) -> None:
         self._scope, self._sources = evidence.scope, sources
         self._folders = {fact.path: name for name, fact in evidence.repository.items()}
-        self._with_dockerfile = {
-            name for name, fact in evidence.repository.items() if "docker" in (fact.build_tools or ())
-        }
         self.footprints = Footprint.for_containers(evidence.containers, evidence.service)
         self.namespaces = Namespaces(evidence)
         self.migrations = Counter(each.folder for each in evidence.migration.values())
@@ -56,12 +54,24 @@ class Inventory:
         self._record_deployers(evidence)
         for footprint in self.footprints.values():
             self._record_entry(footprint)
-        self.workloads = list_workloads(evidence, self.locate, self.is_own)
+        workloads = list_workloads(evidence, self.locate, self.is_own)
+        self.workloads = [each for each in workloads if not each.is_possible]
+        self.possible_workloads = [each for each in workloads if each.is_possible or not each.images]
+        """The workloads whose stage is unknown, or whose images are not known to be first-party."""
+        self.has_cluster = bool(evidence.live.workload)
+        """Whether a running cluster shows which services exist."""
         self._assign(self.workloads)
         for footprint in self.footprints.values():
             self.complete(footprint)
             self._add_suppliers(footprint)
         self._list_other_rows()
+        building = group_by(dict(with_entries(evidence.job, "builds", "publishes")), container_finder(self.footprints))
+        self.candidates = {
+            name: list_candidates(evidence, footprint, building.get(name, ()))
+            for name, footprint in self.footprints.items()
+            if footprint.is_repository
+        }
+        """Repository -> what may be its services."""
 
     def locate(self, at: At) -> str:
         """Return the innermost repository that contains the file of a location, "" if there is none."""
@@ -86,8 +96,9 @@ class Inventory:
         entry = get_entry(self._scope, footprint.name)
         has_none = declares_images(self._scope) and not self._scope.production.images
         footprint.has_entry = find_service(self._scope, footprint.name) is not None
-        footprint.has_no_images = entry.images == [] or has_none
-        footprint.claimed_images = set(map(name_image, entry.images or ()))
+        images = list_declared_images(self._scope, footprint.name)
+        footprint.has_no_images = images == [] or has_none
+        footprint.claimed_images = set(map(name_image, images or ()))
         footprint.images |= footprint.claimed_images
         footprint.targets.update(Target("", namespace, "") for namespace in entry.namespaces or ())
         for image in {*footprint.builders, *footprint.claimed_images} - {""}:
@@ -100,11 +111,6 @@ class Inventory:
         patterns = (*self._scope.production.images, *(self._scope.built_images or ()), *self._scope.running_images)
         owner = repository.partition("/")[0] if "/" in repository else self._scope.organization
         return matches_images(patterns, image) or bool(is_first_party(image, owner))
-
-    def may_build(self, repository: Footprint) -> bool:
-        """Return whether a repository has code for an image whose build does not show its name, or was not read."""
-        has_code = repository.name in self._with_dockerfile or bool(repository.migration_folders)
-        return "" in repository.builders or (has_code and not repository.builders)
 
     def _assign(self, workloads: list[Workload]) -> None:
         """Give each workload to the services that deploy it or its image, or else to its repository or cluster."""
@@ -169,12 +175,11 @@ class Inventory:
         return sum(self.migrations[folder] for folder in folders)
 
     def _list_other_rows(self) -> None:
-        """List what runs first-party images. In an audit without services, also list what builds or migrates, or
-        else the clusters."""
+        """List what runs first-party images. In an audit without services, also list what migrates, or else the
+        clusters."""
         has_services = any(each.kind == "service" for each in self.footprints.values())
         for name, footprint in self.footprints.items():
-            has_content = bool(footprint.builders) or name in self.migration_folders
-            footprint.is_listed |= bool(footprint.workloads) or (has_content and not has_services)
+            footprint.is_listed |= bool(footprint.workloads) or (name in self.migration_folders and not has_services)
         if not any(each.is_listed for each in self.footprints.values()):
             for footprint in self.footprints.values():
                 footprint.is_listed = footprint.kind == "cluster"

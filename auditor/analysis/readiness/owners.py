@@ -17,7 +17,7 @@ from auditor.model.question import UNLISTED_NAMESPACES_SUFFIX
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import AskedControl, Finding, Result
 
-_DIGESTS, _ROLLOUTS = PARTS["deployed_by_digest"], PARTS["rollout_steps"]
+_DIGESTS, _MIGRATIONS, _ROLLOUTS = PARTS["deployed_by_digest"], PARTS["forward_only"], PARTS["rollout_steps"]
 _OF_RELEASES = frozenset({PARTS["image_signed"], PARTS["sbom_attested"]})
 """Prerequisites whose results for a release pipeline belong to everyone who runs its image."""
 
@@ -44,6 +44,10 @@ class Owners:
             self._add_footprint(footprint)
             for cluster, image in product(clusters, {*footprint.images, *footprint.builders}):
                 self._rows[updated_image_id(cluster, image)].add(footprint.name)
+        updated = tuple(updated_image_id(cluster, "") for cluster in clusters)
+        for gap in (each for each in evidence.gaps if each.kind == "workload_migration"):
+            if gap.path.startswith(updated):  # a doubt about one image concerns no other service
+                self._rows.setdefault(gap.path.partition("#")[0], set())
         self._add_rendered(evidence)
         for coverage, rules in inventory.namespaces.rules.items():
             self._rows.setdefault(coverage, set())
@@ -160,6 +164,8 @@ class ServiceOwners(Owners):
             if workloads:
                 self._through[identity].update(workloads)
         self._evidence = evidence
+        folders = services.inventory.migration_folders.values()
+        self._migration_folders = {folder.rstrip("/") for own in folders for folder in own}
         self._add_fetched()
         self._add_unaccounted()
         self._unlisted = dict(self._list_unlisted_namespaces())
@@ -241,10 +247,22 @@ class ServiceOwners(Owners):
         names = self._unlisted.get(result.subject) or super().find(result)
         if result.status == "unknown":
             names = names | self._unseen.get(result.subject, set())
+        if self._controls[result.control].prerequisite == _MIGRATIONS:
+            names = self._with_sharing(result, names)
+        elif result.findings:  # it is unknown whether the finding concerns a row without proof
+            names = {name for name in names if self._footprints[name].is_proven} or names
         if self._controls[result.control].prerequisite == _ROLLOUTS:
             names = self._without_neighbors(result, names)
         is_open = result.status == "unknown" and self._controls[result.control].prerequisite == _DIGESTS
         return set(filterfalse(self._is_synced, names)) if is_open and self._only_commits(result.subject) else names
+
+    def _with_sharing(self, result: Result, names: set[str]) -> set[str]:
+        """Return the rows of a result about how migrations run, with the services that need the same migrations."""
+        evidence = self._evidence
+        is_about_files = any(
+            path in evidence.migration or path in self._migration_folders for path in prefixes(result.subject)
+        )
+        return names if is_about_files else set().union(*map(self._services.list_sharing, names))
 
     def _without_neighbors(self, result: Result, names: set[str]) -> set[str]:
         """Return the rows of a result without the services that only share a namespace with a third-party rollout.

@@ -25,10 +25,6 @@ def record_jobs(evidence: Evidence, footprints: Mapping[str, Footprint]) -> list
             footprint.builders.setdefault(name_image(image) or running.get(image, ""), set()).update(
                 (identity, job.pipeline, origin or identity)
             )
-        for build in job.builds or ():
-            footprint.contexts.setdefault(name_image(build.image) or running.get(build.image, ""), set()).add(
-                build.context or ""
-            )
         aliases += _list_aliases(job)
         for touch in job.touches or ():
             if touch.verb == "observe" or not on_production(touch, evidence.scope):

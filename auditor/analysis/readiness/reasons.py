@@ -2,9 +2,12 @@
 
 from msgspec import UNSET
 
+from auditor.analysis.scope.entry_lines import format_entry
+from auditor.model.configuration import ServiceEntry
 from auditor.model.control import Part
 from auditor.model.ids import parent_of
 from auditor.model.question import READ_CLUSTER
+from auditor.model.readiness import ReadinessRow
 from auditor.model.record import ORGANIZATION
 from auditor.model.report import Finding, Report, Result
 from auditor.readers.text.images import shorten_digests
@@ -23,6 +26,19 @@ PROVEN: dict[Part, str] = {
     "attestations_required": "Admission requires the SBOM and the provenance.",
 }
 """Essential part -> what is true if it passes."""
+
+
+def list_entries(row: ReadinessRow) -> tuple[str, str]:
+    """Return the lines below `services` that confirm and that remove an assumed row."""
+    has_images = row.images and not row.folder
+    confirming = ServiceEntry(images=row.images) if has_images else ServiceEntry(path=row.folder or ".")
+    key = row.entry or row.name
+    return format_entry(key, confirming), format_entry(key, ServiceEntry(production=False))
+
+
+def describe_entries(row: ReadinessRow) -> str:
+    """Return how to confirm or remove an assumed row, as sentences."""
+    return "If it does, add `{}` to `services` in auditor.yaml. Otherwise, add `{}`.".format(*list_entries(row))
 
 
 def is_safeguard(report: Report, result: Result) -> bool:

@@ -68,6 +68,8 @@ def list_unrecorded() -> Requirements:
 
 
 def _declare(footprint: Footprint, setting: str) -> str:
+    if not footprint.is_proven and setting.startswith("images"):
+        return f"add `{setting}` to the entry `{footprint.entry}` in `services`"
     proposal = ", which `auditor init --services` proposes" * (not footprint.has_entry)
     return f"add `{setting}` to the entry of `{footprint.home}` in `services`{proposal}"
 
@@ -93,7 +95,8 @@ def _explain_missing_images(footprint: Footprint) -> Requirement | None:
 
 def _list_images(footprint: Footprint, inventory: Inventory) -> Iterator[Requirement]:
     """Yield the release or the registry of each deployed image. If their names are unknown, any release counts."""
-    step = "Add the repository that builds the image, or `registry`, to `sources` in auditor.yaml."
+    builder = "repository" if footprint.is_proven or not footprint.code else "pipeline"
+    step = f"Add the {builder} that builds the image, or `registry`, to `sources` in auditor.yaml."
     for image in sorted(footprint.images):
         producers = inventory.producers.get(image) or [footprint]
         resources = {job for each in producers for job in each.list_builders(image)}
@@ -228,6 +231,7 @@ def _list_container_migrations(footprint: Footprint) -> Iterator[Requirement]:
     for workload in (*footprint.workloads, *footprint.other_workloads):
         if workload.migrates_for is not None:
             yield Requirement([workload.id], "pass", f"The migration in {_name(workload)} is skipped.")
+    for workload in (*footprint.workloads, *footprint.other_workloads, *footprint.shared_migrations):
         for command in sorted(workload.unsafe_migrations):
             reason = f"{_name(workload)} runs `{command}`, which is not known to migrate only forward."
             yield Requirement((), "unavailable", reason, "Use a command that only applies new migrations.")

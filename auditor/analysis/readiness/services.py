@@ -1,7 +1,7 @@
 """Divide the footprints of the repositories into those of their services.
 
-A service is a first-party image that runs in production. It gets the builds, deployments, workloads and migrations that
-concern it, from all repositories. What concerns no known service belongs to all services of its repository.
+A service gets the builds, deployments, workloads and migrations that concern it, from all repositories. What concerns no
+known service belongs to all services of its repository.
 """
 
 from collections import defaultdict
@@ -9,8 +9,10 @@ from collections import defaultdict
 from msgspec.structs import replace
 
 from auditor.analysis.readiness.attribution import Attribution, Names, unite
+from auditor.analysis.readiness.candidates import Candidate
+from auditor.analysis.readiness.folders import ImageGroup
 from auditor.analysis.readiness.footprint import Footprint, Target
-from auditor.analysis.readiness.images import ImageGroup, Images
+from auditor.analysis.readiness.images import Images
 from auditor.analysis.readiness.inventory import Inventory
 from auditor.analysis.readiness.provenance import Provenance
 from auditor.analysis.readiness.synced import Synced
@@ -51,8 +53,9 @@ class Services:
         named = group_by(self.footprints.values(), lambda each: each.repository)
         remaining = {name: self._divide(each, named.get(name, [])) for name, each in inventory.footprints.items()}
         self._add_other_workloads(remaining)
+        self._share_migrations()
         for footprint in self.footprints.values():
-            self._complete(footprint, is_alone=len(named[footprint.repository]) == 1)
+            self._complete(footprint, is_alone=sum(each.is_proven for each in named[footprint.repository]) <= 1)
         self.footprints = remaining | self.footprints
 
     def _start(self, name: str, group: ImageGroup) -> Footprint:
@@ -73,7 +76,18 @@ class Services:
             clusters={workload.cluster for workload in group.workloads} - {""},
             has_entry=home.has_entry,
             repositories={home.name, *(workload.repository for workload in group.workloads)} - {""},
+            unread_images=[image for image in group.images if image not in self._images.built],
+            is_proven=group.is_proven,
+            is_assumed=not group.is_proven,
+            possible_workloads=group.possible_workloads,
+            on_kubernetes=bool(group.possible_workloads),
         )
+        if home.name:
+            footprint.entry = name if ":" in name else f"{name}:{_name_entry(group)}"
+        if not group.is_proven:
+            footprint.images.update(group.images)
+        if group.candidate:
+            _add_candidate(footprint, group.candidate, home)
         for workload in group.workloads:
             declaring = self.synced.declaring[workload.chart]
             footprint.repositories |= declaring
@@ -100,6 +114,8 @@ class Services:
         services.update(*found.values())
         if not services:
             return self._without_services(repository)
+        # A row without proof gets a deployment of unknown images only if the repository has no other service.
+        deployed = {each for each in services if self.footprints[each].is_proven} or services
         rest = Footprint(name=name, kind="service", is_listed=True, has_entry=repository.has_entry)
         for deployment in (each for each, names in found.items() if not names):
             rest.add(deployment.effect)
@@ -107,7 +123,7 @@ class Services:
         rest.other_systems = repository.other_systems
         keeps_row = repository.kind == "service" and not named and rest.deploys_code
         for deployment, names in found.items():
-            for each in names or (() if keeps_row else services):
+            for each in names or (() if keeps_row else deployed):
                 self._add_effect(self.footprints[each], deployment.effect)
         jobs = attribution.find_for_jobs(repository)
         self.of_resource |= {job: names or ({name} if keeps_row else set()) for job, names in jobs.items()}
@@ -167,6 +183,7 @@ class Services:
             with_folder |= names
             for name in names:
                 self.footprints[name].migration_folders.add(folder)
+                self.footprints[name].shares_migrations |= len(names) > 1
         own = {job: jobs.get(job) or jobs.get(self._evidence.job[job].pipeline) for job in repository.migrating_jobs}
         migrated = self._with_migration.union(*filter(None, own.values()))
         for job in repository.migrating_jobs:
@@ -198,6 +215,18 @@ class Services:
                 home = self.footprints.get(workload.repository) or remaining[workload.repository]
                 home.other_workloads.append(workload)
 
+    def _share_migrations(self) -> None:
+        """Give the unsafe migration commands of a service to the others that have one of its folders."""
+        for footprint in self.footprints.values():
+            unsafe = [each for each in (*footprint.workloads, *footprint.other_workloads) if each.unsafe_migrations]
+            for name in self.list_sharing(footprint.name) - {footprint.name} if unsafe else ():
+                self.footprints[name].shared_migrations += unsafe
+
+    def list_sharing(self, name: str) -> Names:
+        """Return a row, and the services that have one of its migration folders."""
+        folders = (folder.rstrip("/") for folder in self.footprints[name].migration_folders)
+        return {name} | unite(self.of_resource, folders)
+
     def _complete(self, footprint: Footprint, *, is_alone: bool) -> None:
         """Add what a service takes from the repository with its name. `is_alone`: no other service has this name."""
         home = self._find_home(footprint.repository)
@@ -206,17 +235,27 @@ class Services:
             footprint.targets.update(Target("", namespace, "") for namespace in declared)
         if "" in home.builders:
             footprint.builders.setdefault("", home.builders[""])
-        is_named = footprint.claimed_images or not home.passed_images.isdisjoint(footprint.own_images)
-        footprint.unread_images = [image for image in footprint.own_images if image not in self._images.built]
-        is_only = len(self.of_repository.get(home.name, ())) == 1
-        if footprint.unread_images and (is_only or is_named) and self.inventory.may_build(home):
-            footprint.code.add(home.name)
-            footprint.unread_images = []
         footprint.other_systems = list(dict.fromkeys(footprint.other_systems))
         self.inventory.complete(footprint)
-        if not footprint.clusters:
+        if footprint.is_proven and not footprint.clusters:
             footprint.clusters.update(*(self.inventory.footprints[name].clusters for name in footprint.repositories))
 
     def list_unread_images(self) -> list[str]:
-        """Return the images of services that no audited repository builds."""
-        return sorted(image for each in self.footprints.values() for image in each.unread_images)
+        """Return the images in production whose code is in no audited repository."""
+        return sorted(image for each in self.footprints.values() if each.is_proven for image in each.unread_images)
+
+
+def _add_candidate(service: Footprint, candidate: Candidate, home: Footprint) -> None:
+    """Add the folder and the pushes of a service."""
+    service.folder, service.has_no_images = candidate.folder, candidate.has_no_images
+    service.is_assumed &= not candidate.is_declared
+    if candidate.has_code:  # but not that of a sidecar or Job with another image
+        service.code.add(home.name)
+        with_code = {*service.own_images[:1], *candidate.images}
+        service.unread_images = [image for image in service.unread_images if image not in with_code]
+    if not (service.own_images or candidate.has_no_images):
+        service.builders[""] = set(candidate.jobs or home.builders.get("", ()))
+
+
+def _name_entry(group: ImageGroup) -> str:
+    return group.candidate.name if group.candidate else group.images[0].rpartition("/")[2]

@@ -23,11 +23,6 @@ def list_unlisted(services: Services, evidence: Evidence) -> Iterator[Unlisted]:
         if repository not in explained:
             explained.add(repository)
             yield unlisted
-    if services.list_unread_images():
-        for name, footprint in services.inventory.footprints.items():
-            if "" in footprint.builders and name not in explained:
-                reason = "It pushes an image without showing its name. To name it, run `auditor init --services`."
-                yield Unlisted(name=name, reason=reason)
     for delivery in {each.name: each for found in services.synced.unread.values() for each in found}.values():
         reason = f"This {delivery.kind} deploys `{delivery.path}` from `{delivery.source}`, which was not read."
         yield Unlisted(name=delivery.name, reason=reason, at=delivery.at)

@@ -1,10 +1,13 @@
-"""List the production workloads of manifests, charts and running clusters in one form."""
+"""List the workloads that may be production, from manifests, charts and running clusters in one form."""
 
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 
+from auditor.analysis.kinds import JOBS
+from auditor.analysis.readiness.candidates import is_auxiliary
 from auditor.analysis.readiness.footprint import Workload, name_image
 from auditor.analysis.scope.declared import matches_any
+from auditor.analysis.scope.unlisted_namespaces import is_other_stage
 from auditor.model.evidence import Evidence
 from auditor.model.ids import container_of, join_id, resource_id
 from auditor.model.place import At
@@ -48,18 +51,22 @@ def _list_in_clusters(evidence: Evidence, locate: Callable[[At], str], is_own: I
     partly_read = hiding.intersection(evidence.live.cluster)
     for facts in (evidence, evidence.live):
         for variant, fact in facts.workload.items():
-            if fact.ended or not matches_any(evidence.scope.production.namespaces, fact.namespace):
+            is_possible = not matches_any(evidence.scope.production.namespaces, fact.namespace)
+            if fact.ended or (is_possible and _is_elsewhere(fact.namespace, fact.at, evidence)):
                 continue
             identity, cluster = resource_id(variant), container_of(variant, evidence.containers)
             new = Workload(id=identity, kind=fact.kind, name=fact.name, namespace=fact.namespace, cluster=cluster)
             workload = found.setdefault(identity, new)
             workload.repository = workload.repository or locate(fact.at)
+            workload.is_possible = is_possible
+            workload.all_images = [_name(each.image) for each in fact.containers or ()]
+            workload.has_tag = all(each.digest == "" for each in fact.containers or ())
             workload.is_stepwise |= fact.rolled_out == "stepwise"
             workload.unsafe_migrations.update(
                 each.unsafe_migration for each in fact.containers or () if each.unsafe_migration
             )
             own = [
-                name_image(each.image) or split(each.image)[0]
+                _name(each.image)
                 for each in sorted(fact.containers or (), key=lambda each: each.role != "container")
                 if each.own or is_own(name_image(each.image), "")
             ]
@@ -79,9 +86,21 @@ def _list_in_clusters(evidence: Evidence, locate: Callable[[At], str], is_own: I
 
 def _list_in_charts(evidence: Evidence, is_own: IsOwn) -> Iterator[Workload]:
     for variant, chart in evidence.chart.items():
-        if not chart.production:
+        if chart.production is False:
             continue
         identity, repository = resource_id(variant), container_of(variant, evidence.containers)
+        if image := name_image(chart.default_image or ""):
+            main = next((each for each in chart.objects or () if each.kind not in JOBS), None)
+            yield Workload(
+                id=identity,
+                kind=main.kind if main else "",
+                name=chart.name,
+                namespace=chart.namespace,
+                repository=repository,
+                main_image=image if is_own(image, repository) else "",
+                all_images=[image],
+                is_possible=True,
+            )
         stepwise = {(each.kind, each.name) for each in chart.objects or () if each.rolled_out == "stepwise"}
         for target, containers in group_by(chart.containers or (), lambda each: each.object).items():
             kind, _, name = target.partition("/")
@@ -102,4 +121,19 @@ def _list_in_charts(evidence: Evidence, is_own: IsOwn) -> Iterator[Workload]:
                 injected_images={image for image, digest in images if image and digest == chart.given_digest != ""},
                 missing_digest="" if chart.digest_in_values else chart.digest_value,
                 is_stepwise=(kind, name) in stepwise,
+                is_possible=chart.production is None,
+                all_images=[_name(each.image) for each in ordered],
+                has_tag=not any(digest for _, digest in images),
             )
+
+
+def _name(reference: str) -> str:
+    return name_image(reference) or split(reference)[0]
+
+
+def _is_elsewhere(namespace: str, at: At, evidence: Evidence) -> bool:
+    """Return whether a workload outside of the production namespaces is clearly no part of production."""
+    source = evidence.sources.get(at.source)
+    if source is None or source.kind == "live" or is_other_stage(namespace, evidence.scope):
+        return True
+    return any(is_auxiliary(folder, "") for folder in source.uri.split("/")[:-1] if folder != "base")

@@ -12,6 +12,7 @@ from auditor.model.facts.services import Service
 from auditor.readers.text.flow_style import flow_style
 
 _MOST_JOBS = 4
+_PLAIN_KEY = re.compile(r"[A-Za-z][\w./-]*:[\w./-]+")
 
 
 def escape_name(name: str, reserved: str = "") -> str:
@@ -44,6 +45,8 @@ def select_set_keys(entry: ServiceEntry) -> dict[str, object]:
 def format_entry(key: str, entry: ServiceEntry) -> str:
     """Return the line below `services:`, such as `my-org/shop: {jobs: [deploy.yml/deploy]}`."""
     values = select_set_keys(entry)
+    if ":" in key:  # one service; YAML accepts a colon inside of a name
+        return f"{key if _PLAIN_KEY.fullmatch(key) else flow_style(key)}: {flow_style(values)}"
     is_complete = entry.deployed_by or entry.production is False
     return f"{flow_style(key)}: {flow_style(values if is_complete else {'jobs': []} | values)}"
 

@@ -1,11 +1,15 @@
 """Look up the entries of `services` in `auditor.yaml`."""
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Mapping
 from fnmatch import fnmatchcase
 from typing import NamedTuple
 
+from msgspec import UnsetType
+
+from auditor.errors import ConfigurationError
 from auditor.model.configuration import Scope, ServiceEntry
 from auditor.model.control import Process
+from auditor.model.evidence import Evidence
 from auditor.model.facts.services import OtherSystem
 from auditor.model.gap import Gap
 from auditor.model.ids import prefixes, repository_of_branch
@@ -15,6 +19,10 @@ from auditor.words import join_quoted
 
 OTHER_SYSTEM = "service.other-system"
 """Code of the assumption about the system in `deployed_by`. The subject is the name of the entry."""
+MISSING_FOLDER = "entry.missing-folder"
+"""Code of the gap for a `path` that does not exist. Its value is the name of the service."""
+MISSING_HOME = "entry.missing-home"
+"""Code of the gap for a single service whose repository does not exist."""
 _NO_ENTRY = ServiceEntry()
 
 
@@ -56,6 +64,18 @@ def get_entry(scope: Scope, identity: str) -> ServiceEntry:
     return service.entry if service else _NO_ENTRY
 
 
+def list_named_services(scope: Scope, repository: str) -> Mapping[str, ServiceEntry]:
+    """Return the entries of the single services of a repository, by their names."""
+    return (scope.named_services or {}).get(repository.lower(), {})
+
+
+def list_declared_images(scope: Scope, repository: str) -> list[str] | UnsetType:
+    """Return the `images` of a repository and of its single services. UNSET if no entry has any."""
+    own = get_entry(scope, repository).images
+    named = [image for entry in list_named_services(scope, repository).values() for image in entry.images or ()]
+    return [*(own or ()), *named] if named else own
+
+
 def is_non_production(scope: Scope, identity: str) -> bool:
     """Return whether the entry for a repository, or for one of its resources, has `production: false`."""
     return get_entry(scope, identity).production is False
@@ -92,6 +112,12 @@ def list_invalid_entries(gaps: Iterable[Gap], scope: Scope) -> list[Gap]:
     """Return the gaps which state that an entry of `services` is wrong, such as for a job that does not exist."""
     places = {(at.source, at.line) for key, at in scope.places.items() if key.startswith("services.")}
     return [gap for gap in gaps if (gap.source, gap.line) in places and not gap.unconfigured] if places else []
+
+
+def reject_wrong_services(evidence: Evidence, codes: Collection[str] = (MISSING_FOLDER, MISSING_HOME)) -> None:
+    """Raise ConfigurationError if the folder or the repository of a single service does not exist."""
+    for gap in (each for each in evidence.gaps if each.code in codes and each.source in evidence.sources):
+        raise ConfigurationError(f"{evidence.sources[gap.source].uri}:{gap.line}: {gap.reason}", gap.hint)
 
 
 def describe_assumption(system: OtherSystem) -> str:

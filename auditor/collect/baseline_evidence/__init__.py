@@ -8,7 +8,7 @@ from datetime import timedelta
 from typing import Any
 
 import msgspec
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import collectors
@@ -189,6 +189,7 @@ class BaselineEvidence:
             scope = merge_production(own, earlier) if configuration.path is not None else merge_production(earlier, own)
         scope = replace(scope, running=earlier.running)  # the document replaces the clusters
         scope = replace(scope, services=own.services, process=own.process, places={**scope.places, **own.places})
+        scope = replace(scope, named_services={**(earlier.named_services or {}), **(own.named_services or {})} or UNSET)
         configuration = replace(configuration, scope=scope)
         return configuration if self._declares_services else self._with_services(configuration)
 

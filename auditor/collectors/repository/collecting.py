@@ -25,6 +25,7 @@ from auditor.collectors.repository.locations import PATHS
 from auditor.collectors.repository.owners import read_owners
 from auditor.collectors.repository.ownerships import RepositoryOwners
 from auditor.collectors.repository.patterns import PatternError
+from auditor.collectors.repository.releases import list_dockerfiles, search_automation
 from auditor.collectors.repository.risk_paths import Hit, find_hits
 from auditor.config.schedules import AUDIT_STEP, github_check, github_workflow
 from auditor.discovery import unsupported_ci
@@ -270,6 +271,7 @@ def _repository_facts(
     automerge = renovate.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
     only_audits = _has_only_audits(repository.root, files, context)
+    mentions = search_automation(repository.root, files)
     yield (
         repository.name,
         Repository(
@@ -284,6 +286,9 @@ def _repository_facts(
             deployed_by=deployed_by or UNSET,
             renovate_merges=automerge,
             build_tools=find_build_tools(files) or UNSET,
+            dockerfiles=list_dockerfiles(files) or UNSET,
+            without_tools=mentions.without_tools or UNSET,
+            deployment_files=mentions.deployment_files or UNSET,
             app_files=list(find_app_files(repository.codeowners_root, context)) or UNSET,
         ),
     )

@@ -9,6 +9,7 @@ from auditor.discovery.base import Discovery, File, Tree
 from auditor.readers.text.files import git_root
 
 _SOURCE_SUFFIXES = frozenset({".yaml", ".yml", ".tf", ".sql"})
+_DOCKERFILES = ("Dockerfile", "Containerfile")
 
 
 def _is_marked(file: File) -> bool:
@@ -18,7 +19,7 @@ def _is_marked(file: File) -> bool:
 
 
 class Repositories(Discovery):
-    """Finds CODEOWNERS and migrations. A folder with one of them is read even if it contains nothing else."""
+    """Finds CODEOWNERS, Dockerfiles and migrations. One of them is enough for a folder to be read."""
 
     def __init__(self, tree: Tree) -> None:
         super().__init__(tree)
@@ -50,10 +51,12 @@ class Repositories(Discovery):
         """Look for the first file that makes the folder a repository. Some migrations are recognized only by their
         content."""
         self.sql = self.sql or file.suffix == ".sql"
-        may_be_source = (file.owners or file.suffix in _SOURCE_SUFFIXES) and not file.name.startswith("auditor")
+        is_known = file.owners or file.suffix in _SOURCE_SUFFIXES or file.name in _DOCKERFILES
+        may_be_source = is_known and not file.name.startswith("auditor")
         if may_be_source and not self._has_git and (folder := file.folder) not in self._checkouts:
             self._checkouts[folder] = self._find_checkout(folder)
-        if not self.found and (self in file.owners or (file in self._candidates and _is_marked(file))):
+        is_own = self in file.owners or file.name in _DOCKERFILES
+        if not self.found and (is_own or (file in self._candidates and _is_marked(file))):
             self.found.append(file.path)
 
     def _find_checkout(self, folder: Path) -> Path:

@@ -14,6 +14,7 @@ from auditor.compare.declarations import ChangedEntry
 from auditor.compare.facts import rename_id
 from auditor.model.configuration import Scope, ServiceEntry
 from auditor.model.control import APPROVAL_CONTROL
+from auditor.model.facts.readiness import KIND
 from auditor.model.record import group_by
 
 
@@ -24,6 +25,7 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
     old, new = _with_current_names(audits), audits.new.scope
     repositories = declarations.list_repositories(audits.old, audits.new)
     yield from _process_changes(audits, old, repositories)
+    yield from _single_service_changes(audits, repositories)
     changed = declarations.find_changed_entries(old, new, repositories)
     unlinked = {cell.service for cell in declarations.find_unlinked_cells(audits.old, audits.new)}
     by_name = group_by(changed, partial(_find_edited_name, old, new))
@@ -48,6 +50,25 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
             repositories={entry.repository for entry in affected},
             may_hide=bool(narrowed),
         )
+
+
+def _single_service_changes(audits: Audits, repositories: list[str]) -> Iterator[RuleChange]:
+    new = audits.new.scope
+    for key, was, now in declarations.find_changed_services(audits.old.scope, new):
+        cause = audits.setting_cause(
+            "scope",
+            _describe_entry(key, was, now),
+            ["services"],  # the file can spell the key in another case
+            weakens=bool(declarations.describe_weaker_service(was, now)),
+            line=_find_line(new, f"services.{key}"),
+        )
+        affected = {name for name in repositories if name.lower() == key.partition(":")[0]}
+        cause = replace(cause, setting=f"services.{key}", declaration=f"services.{key}")
+        yield RuleChange(cause, collects=True, repositories=affected, evaluates=_list_table_controls(audits))
+
+
+def _list_table_controls(audits: Audits) -> set[str]:
+    return {result.control for result in (*audits.old.results, *audits.new.results) if f"#{KIND}/" in result.subject}
 
 
 def _ends_production(changed: ChangedEntry) -> bool:
@@ -110,7 +131,7 @@ def _describe_entry(name: str, was: ServiceEntry | None, now: ServiceEntry | Non
     added, removed = compare_lists(was.jobs, now.jobs)
     texts = [describe_entries(f"services.{name}.jobs", added, removed)] if added or removed else []
     texts += [f"`services.{name}.production` was removed"] if was.production is False else []
-    for key in ("deployed_by", "branch", "tags", "environment", "images", "namespaces"):
+    for key in ("path", "deployed_by", "branch", "tags", "environment", "images", "namespaces"):
         before, after = (
             f"`{format_value(value)}`" if value or (key, value) == ("images", []) else ""
             for value in (getattr(was, key), getattr(now, key))

@@ -123,12 +123,16 @@ def list_variants(
 ) -> tuple[entries.Variant | None, ...]:
     """Return the entries of `services` with which both sides must be evaluated again."""
     own, scope = after.configuration, old.evidence.scope
-    has_entries = any(side.configuration and side.configuration.scope.services for side in (before, after))
+    has_entries = any(side.configuration and _has_entries(side.configuration.scope) for side in (before, after))
     if has_entries and after.error is None:  # otherwise, the entries can be those of an earlier audit
         scope = own.scope if own is not None else Scope()
-    if not (scope.services or old.evidence.scope.services):
+    if not (_has_entries(scope) or _has_entries(old.evidence.scope)):
         return None, None
     return entries.list_variants(_find_changes(old, new, sides.moves), scope, own.source if own else None)
+
+
+def _has_entries(scope: Scope) -> bool:
+    return bool(scope.services or scope.named_services)
 
 
 def weigh(comparison: Comparison) -> tuple[int, int]:

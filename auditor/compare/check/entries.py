@@ -14,7 +14,14 @@ from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import is_excluded, is_listed, lists_job, remove_variants
 from auditor.analysis.scope.entry_lines import escape_name
-from auditor.analysis.scope.services import DeclaredService, find_service, is_glob, list_invalid_entries
+from auditor.analysis.scope.services import (
+    MISSING_FOLDER,
+    DeclaredService,
+    find_service,
+    is_glob,
+    list_invalid_entries,
+    list_named_services,
+)
 from auditor.compare.declarations import ChangedEntry, find_changed_entries, has_same_system
 from auditor.compare.facts import Changes
 from auditor.config import Configuration
@@ -36,11 +43,17 @@ class Entries(NamedTuple):
     """The newer `auditor.yaml`, for a side that has none."""
     excluded: Sequence[str] = ()
     """The IDs of further jobs for `excluded_jobs`."""
+    named_services: dict[str, dict[str, ServiceEntry]] | None = None
+    """All entries of single services. None if they stay."""
 
     def apply(self, configuration: Configuration) -> Configuration:
         """Return the configuration with these entries."""
         if self.excluded:
             configuration = replace(configuration, scope=_exclude(configuration.scope, self.excluded))
+        if self.named_services is not None:
+            configuration = replace(
+                configuration, scope=replace(configuration.scope, named_services=self.named_services)
+            )
         if not self.services:
             return configuration
         scope, replaced = configuration.scope, {name.lower() for name in self.services}
@@ -72,10 +85,10 @@ def list_variants(changes: Changes, own: Scope, source: tuple[str, Source] | Non
     repositories = [name for name, kind in changes.new.containers.items() if kind == "repository"]
     changed = {entry.repository: entry for entry in find_changed_entries(scope, own, repositories)}
     for gap in list_invalid_entries(changes.new.gaps, scope):
-        if gap.path in repositories:
+        if gap.path in repositories and gap.code != MISSING_FOLDER:
             changed.setdefault(gap.path, ChangedEntry(gap.path, *(find_service(s, gap.path) for s in (scope, own))))
     jobs = {name: _merge_jobs(entry, changes) for name, entry in changed.items()}
-    excluded = _list_excluded(changes.new, own)
+    excluded, moved = _list_excluded(changes.new, own), _follow_folders(changes.new, own)
 
     def create(bases: Mapping[str, DeclaredService]) -> Variant:
         older, newer = (
@@ -88,6 +101,7 @@ def list_variants(changes: Changes, own: Scope, source: tuple[str, Source] | Non
                 {key: at for name in bases for key, at in _locate(changed[name], scope, own, is_newer=bool(side))},
                 source,
                 excluded,
+                moved if side else None,
             )
             for side in (0, 1)
         )
@@ -100,7 +114,20 @@ def list_variants(changes: Changes, own: Scope, source: tuple[str, Source] | Non
         if now and not (was and has_same_system(was.entry, now.entry))
     }
     has_other_jobs = any({*side} != {*was.entry.jobs} for name, was in previous.items() for side in jobs[name])
-    return create(previous) if has_other_jobs or excluded else None, create(previous | declared) if declared else None
+    is_different = has_other_jobs or excluded or moved is not None
+    return create(previous) if is_different else None, create(previous | declared) if declared else None
+
+
+def _follow_folders(after: Evidence, own: Scope) -> dict[str, dict[str, ServiceEntry]] | None:
+    """Return the previous entries of single services. One whose folder the change removes is replaced by the change's
+    own entry. None if all folders exist."""
+    missing = [(gap.path.lower(), gap.values[0]) for gap in after.gaps if gap.code == MISSING_FOLDER]
+    entries = {repository: dict(named) for repository, named in (after.scope.named_services or {}).items()}
+    for repository, name in missing:
+        del entries[repository][name]
+        if entry := list_named_services(own, repository).get(name):
+            entries[repository][name] = entry
+    return entries if missing else None
 
 
 def describe_exclusions(after: Evidence, own: Scope) -> list[str]:

@@ -141,6 +141,11 @@ def _list_relaxations(old: Report, new: Report, only_services: bool) -> list[str
         for name in declarations.find_new_non_production(old.scope, new.scope, repositories)
     ]
     texts += [
+        f"the marks of {key}, because {reason}"
+        for key, was, now in declarations.find_changed_services(old.scope, new.scope)
+        if (reason := declarations.describe_weaker_service(was, now))
+    ]
+    texts += [
         f"a part of the prerequisite `{cell.prerequisite}` for {cell.service}, which has fewer `images` or `namespaces`"
         for cell in declarations.find_unlinked_cells(old, new)
     ]

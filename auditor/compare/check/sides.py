@@ -5,6 +5,7 @@ from functools import partial
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.scope.services import MISSING_FOLDER, reject_wrong_services
 from auditor.compare.check import (
     app_files,
     entries,
@@ -51,6 +52,7 @@ def compare_sides(change: Change, sides: CheckedSides, evaluator: Evaluator) -> 
         for variant in list_variants(old, new, before, before if both.note else after, sides)
     )
     old, new = merged or (old, new)
+    reject_wrong_services(new.evidence, [MISSING_FOLDER])
     reported = add_rejections(old, new)  # edited rules are compared with `new`, which lacks these findings
     comparison = compare_pair(old, reported)
     others = [

@@ -85,6 +85,8 @@ class Chart(Fact, frozen=True, kw_only=True):
     """`true` if the values of the deployment set each `digest_value`. Missing if only `auditor` sets it, as a test."""
     containers: list[ChartContainer] | None
     """Rendered containers. Can be empty for a chart with `production: if_deployed` that no job deploys."""
+    default_image: str | UnsetType = UNSET
+    """If `containers` is unknown: the name in `image` of the chart's own values.yaml. Missing otherwise."""
     objects: list[RenderedObject] | None
     """Rendered workloads, such as a Deployment, Rollout or Canary."""
     rollout_switches: list[str] | None

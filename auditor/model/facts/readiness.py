@@ -16,9 +16,9 @@ class ServiceMark(Fact, frozen=True, kw_only=True):
     possible service is another row of the table with a `?`, an entry of `Not listed`, or a repository whose deployments
     were not read.
 
-    ID: `REPOSITORY#readiness/IMAGE/PREREQUISITE`, with the last part of the image's name. If this is the name of the
-    repository, or if the service has no image, the ID is `REPOSITORY#readiness/PREREQUISITE`. For a
-    possible service, IMAGE is `_unlisted`.
+    ID: `REPOSITORY#readiness/NAME/PREREQUISITE`, with the name of the service's entry, or else the last part of its image
+    or folder. If this is the name of the repository, the ID is `REPOSITORY#readiness/PREREQUISITE`. For a possible
+    service, NAME is `_unlisted`.
     """
 
     service: str
@@ -27,12 +27,12 @@ class ServiceMark(Fact, frozen=True, kw_only=True):
     """The repository that builds the service. If none was read, the one with its manifests. Empty if it is unknown."""
     names: list[str]
     """All names of the service: `service` and `repository`, both also without their owner, and the images with the last
-    part of their names."""
+    part of their names. An assumed service lacks the name of a repository that has another service."""
     prerequisite: str
     """`signatures`, `digests`, `migrations`, `rollouts` or `attestations`, which is the column `SBOM`."""
     mark: KnownMark | None
     """`pass` for ✓, `fail` for ✕, `partial` for !, and `not_applicable` if there is nothing to evaluate. `null` if
-    evidence is missing, or if the prerequisite was not evaluated."""
+    evidence is missing, if the prerequisite was not evaluated, or if a service that lacks it is only assumed."""
     reason: str
     """Why the service has this mark, as sentences."""
     causes: list[str] = []

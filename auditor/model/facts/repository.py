@@ -48,6 +48,13 @@ class Repository(Fact, frozen=True, kw_only=True):
     """Location at which the configuration of Renovate turns on `automerge`. Missing if it does not."""
     build_tools: dict[str, str] | UnsetType = UNSET
     """The main package manager, such as `pnpm` or `cargo`, and `docker`, each with its folder. Missing if there are none."""
+    dockerfiles: list[str] | UnsetType = UNSET
+    """Paths of its Dockerfiles. Missing if there are none."""
+    without_tools: list[str] | UnsetType = UNSET
+    """The prerequisites, such as `signatures`, for which no pipeline, script or manifest names a tool. Missing if there
+    are none, or if a file could not be searched."""
+    deployment_files: list[str] | UnsetType = UNSET
+    """Paths of the manifests and templates with a Deployment, if `without_tools` has `rollouts`. Missing otherwise."""
     app_files: list[AppFile] | UnsetType = UNSET
     """Configuration files of Apps that can approve or merge, such as `.mergify.yml`. Missing if there are none."""
 

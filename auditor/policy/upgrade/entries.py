@@ -8,7 +8,7 @@ import re
 
 from msgspec.structs import replace
 
-from auditor.analysis.readiness.identities import find_former_ids
+from auditor.analysis.readiness.identities import find_moved_ids
 from auditor.model.configuration import Known
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
@@ -23,21 +23,27 @@ from auditor.policy.upgrade.extents import was_accepted
 _PEOPLE = re.compile(r"\d{1,3}(?= (?:person|people) )")
 
 
-def map_changed_ids(evidence: Evidence, report: Report) -> dict[str, str]:
-    """Return the ID that a stored entry can have -> the ID of this resource in the report of the evidence."""
-    ids = find_former_ids(report.readiness, {result.subject for result in report.results})
+def map_changed_ids(evidence: Evidence, report: Report) -> dict[str, list[str]]:
+    """Return the ID that a stored entry can have -> the IDs of this resource in the report of the evidence. A row of the
+    table of services can split into several."""
+    waived = (each for waiver in evidence.configuration.waivers for each in (waiver.subject, *waiver.subjects))
+    ids = find_moved_ids(report, [*waived, *(entry.subject for entry in evidence.known)])
     for identity, change in evidence.schema_change.items():
         former = identity.removesuffix(change.object) + change.former_object
         if change.former_object and former not in evidence.schema_change:
-            ids.setdefault(former, identity)
+            ids.setdefault(former, [identity])
     return ids
 
 
 def restate_entries(evidence: Evidence, report: Report) -> Evidence:
-    """Return the evidence with restated waivers and baseline entries, in the same order. `report`: its evaluation."""
+    """Return the evidence with restated waivers and baseline entries, in the same order. The further entries for a
+    service that splits come last. `report`: its evaluation."""
     ids = map_changed_ids(evidence, report)
     waivers = [with_ids(waiver, ids) for waiver in evidence.configuration.waivers]
-    known = [_with_people(replace(entry, subject=ids.get(entry.subject, entry.subject))) for entry in evidence.known]
+    moved = [
+        [replace(entry, subject=each) for each in ids.get(entry.subject, [entry.subject])] for entry in evidence.known
+    ]
+    known = [_with_people(first) for first, *_ in moved] + [each for _, *others in moved for each in others]
     return replace(evidence, configuration=replace(evidence.configuration, waivers=waivers), known=known)
 
 

@@ -78,7 +78,7 @@ def _note(row: services.Row) -> str:
 def _choose_example(rows: Sequence[ReadinessRow], labels: dict[str, str]) -> str:
     """Return the row to propose for `explain`: one that lacks evidence, or else one that no plan proposes."""
     row = min(rows, key=lambda row: (row.runs_no_service, "unknown" not in row.marks, row.ready, row.people == "fail"))
-    return labels[row.name] if row.kind == "service" else one_line(row.name)
+    return labels[row.name].removesuffix(readiness.ASSUMED) if row.kind == "service" else one_line(row.name)
 
 
 def _describe_basis(report: Report, rows: Sequence[services.Row]) -> str:

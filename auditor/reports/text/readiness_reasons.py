@@ -5,6 +5,7 @@ from collections.abc import Iterator, Sequence
 from rich.cells import cell_len
 from rich.text import Text
 
+from auditor.analysis.readiness.reasons import list_entries
 from auditor.model.control import FAMILIES
 from auditor.model.readiness import MARKS, Mark, Readiness, ReadinessCell, ReadinessRow
 from auditor.model.report import Report, Result
@@ -51,7 +52,8 @@ class Reasons:
         omitted = () if self._report.only else self._table.postponed
         columns = {family: title for family, title in COLUMNS.items() if family not in omitted}
         yield Line(Text(_state_verdict(row) if columns or row.kind != "service" else one_line(row.name), "bold"), 0, 2)
-        has_images = bool(row.images) and row.images != [row.name]
+        yield from _describe_origin(row)
+        has_images = bool(row.images) and row.images != [row.name] and not row.assumed
         yield from [Line(Text(one_line(f"It runs {shorten_list(row.images or [], 4)}."), "dim"), 0, 2)] * has_images
         yield from self._describe_running(row)
         labels = readiness.name_rows(self._table)
@@ -134,6 +136,8 @@ class Reasons:
         if row.people_of_neighbor:
             reason = f"People are counted for {one_line(row.people_of or row.name)}, and someone changed another of its deliveries."
             return reason, [Text("Next: Restore this delivery from Git, and run the audit again.", "cyan")]
+        if row.people == "unknown" and (service is None or service.is_met):
+            return "Nothing that was read shows how the service is deployed.", []
         if service is None:
             return "The control that counts people has no result.", []
         origin = f"People are counted for {one_line(row.people_of)}" if row.people_of else ""
@@ -174,6 +178,18 @@ class Reasons:
         else:
             yield Line(head.append(" " * (indent - head.cell_len) + reason), 0, indent, keeps_code=True)
         yield from (Line(step, indent, keeps_code=not step.no_wrap) for step in steps)
+
+
+def _describe_origin(row: ReadinessRow) -> Iterator[Line]:
+    """Yield the folder of a service, and the lines that confirm or remove an assumed row."""
+    if row.folder and row.folder != ".":
+        yield Line(Text(one_line(f"Its code is in `{row.folder}`."), "dim"), 0, 2)
+    if row.assumed:
+        confirming, removing = list_entries(row)
+        text = "It is only assumed to run in production. Add one of these lines to `services` in auditor.yaml:"
+        yield Line(Text(text), 0, 2)
+        yield unbroken(one_line(f"{confirming}  # it runs in production"), 2, "cyan")
+        yield unbroken(one_line(f"{removing}  # it does not"), 2, "cyan")
 
 
 def _state_verdict(row: ReadinessRow) -> str:

@@ -124,8 +124,8 @@ def test_each_deployed_image_needs_a_release(team):
 def test_a_declaration_names_the_image_in_a_variable(team):
     team.edit(WORKFLOW, "ghcr.io/my-org/shop", '"${{ vars.IMAGE }}"')
     report = audit(team.folder)
-    assert signs(report)[SHOP] == "?✓✓??"
-    assert "`images: [IMAGE]`" in find_row(report).prerequisites["signatures"].next_step
+    assert signs(report)[SHOP] == "?✓✓✓?"
+    assert "`images: [ghcr.io/my-org/shop]`" in find_row(report).prerequisites["signatures"].next_step
     team.configure("services: {my-org/shop: {jobs: [release.yml/deploy], images: [ghcr.io/my-org/shop]}}")
     assert signs(audit(team.folder)) == {SHOP: "✓✓✓✓✓"}
 

@@ -270,9 +270,8 @@ def test_a_service_is_told_to_sign_before_it_adds_the_policy(tmp_path, monkeypat
     assert "no job signs it" in " ".join(print_output(tmp_path, monkeypatch, capfd, "explain", number).split())
 
 
-def test_a_repository_that_hides_the_name_of_its_image_is_named(tmp_path, monkeypatch, capfd):
+def test_a_repository_that_hides_the_name_of_its_image_keeps_its_service(tmp_path):
     file = write_company(tmp_path, "repositories and gitops", TWO) / "my-org/api/.github/workflows/api.yml"
     file.write_text(file.read_text().replace("ghcr.io/my-org/api", '"${{ vars.IMAGE }}"'))
-    screen = " ".join(print_output(tmp_path, monkeypatch, capfd, "audit").split())
 
-    assert "Not listed: `my-org/api`. It pushes an image without showing its name." in screen
+    assert service_signs(audit(tmp_path))["my-org/api"] == "?✓✓✓?"

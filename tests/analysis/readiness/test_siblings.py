@@ -56,7 +56,7 @@ def test_a_finding_that_does_not_show_its_image_marks_all(tmp_path):
     )
     report = audit(write_one_job(tmp_path, lambda text: text + unnamed))
 
-    assert [marks[0] for marks in service_signs(report).values()] == ["✕", "✕"]
+    assert [row.prerequisites["signatures"].mark for row in report.readiness.services if row.images] == ["fail", "fail"]
 
 
 def test_a_finding_hides_no_doubt_about_another_image(tmp_path):

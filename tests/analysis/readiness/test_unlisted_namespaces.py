@@ -42,7 +42,8 @@ def test_a_new_service_gives_a_question_and_its_siblings_keep_their_marks(tmp_pa
     (question,) = list_open(report)
     assert "`mail-prod`" in question.text and question.results
     assert report.sources[question.at.source].uri.endswith("mail/app.yaml")
-    assert set(service_signs(report).values()) == {"✓✓✓✓✓"}
+    assumed = [row.name for row in report.readiness.services if row.assumed]
+    assert [name for name, marks in service_signs(report).items() if marks != "✓✓✓✓✓"] == assumed != []
     assert report.readiness.overall["digests"] == "unknown"
 
 

@@ -1,14 +1,22 @@
 """Check that the repositories and jobs in `services` exist."""
 
-from collections.abc import Callable, Collection, Iterable, Iterator
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from difflib import get_close_matches
 from functools import partial
+from pathlib import Path
 from typing import Any
 
 from msgspec import Struct
 
 from auditor.analysis.scope.declared import lists_job, matches_any, remove_variants
-from auditor.analysis.scope.services import DeclaredService, find_service, is_glob
+from auditor.analysis.scope.services import (
+    MISSING_FOLDER,
+    MISSING_HOME,
+    DeclaredService,
+    find_service,
+    is_glob,
+    list_named_services,
+)
 from auditor.analysis.vocabulary.stages import ends_with_other_environment
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
@@ -16,6 +24,7 @@ from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import is_within, local_name, prefixes, repository_of, split_job_pattern
 from auditor.model.place import At
 from auditor.model.record import ORGANIZATION, group_by
+from auditor.readers.text.decode import did_you_mean
 from auditor.words import clip, shorten_list
 
 UNUSED_ENTRIES = "entries of `services` without an audited repository"
@@ -39,6 +48,8 @@ class Audited(Struct, frozen=True):
     """The IDs of the pipeline files that their CI system rejects."""
     get_title: Callable[[str], str] = lambda _: ""
     """Return the name that a job has in the checks on GitHub."""
+    checkouts: Mapping[str, Path] = {}
+    """Repository -> its folder."""
 
 
 def verify_entries(scope: Scope, audited: Audited, gaps: Collection[Gap]) -> Iterator[Gap | Assumed]:
@@ -55,8 +66,11 @@ def verify_entries(scope: Scope, audited: Audited, gaps: Collection[Gap]) -> Ite
             is_folder = repository.lower().startswith(f"{found[repository].name.lower()}/")
             is_read = is_read and not is_folder  # the pipelines can be outside of the audited folder
             yield from _verify_jobs(repository, found[repository], own, scope, audited, is_read=is_read)
+    for name, root in audited.checkouts.items():
+        yield from _verify_folders(scope, name, root)
     if not audited.is_selection:
         yield from _verify_repositories(scope, audited, found)
+        yield from _verify_named_services(scope, audited)
 
 
 def _find_top(name: str, found: dict[str, DeclaredService]) -> str:
@@ -162,6 +176,33 @@ def _verify_repositories(scope: Scope, audited: Audited, found: dict[str, Declar
         value = shorten_list(unused)
         values = tuple(unused)
         yield Assumed(what=UNUSED_ENTRIES, value=value, line=line, code="entry.unused", values=values, line_type="edit")
+
+
+def _verify_folders(scope: Scope, repository: str, root: Path) -> Iterator[Gap]:
+    """Yield a gap for each `path` that is no folder of a repository."""
+    for name, entry in list_named_services(scope, repository).items():
+        if entry.path and not (folder := root / entry.path).is_dir():
+            reason = (
+                f"`services` has the path `{clip(entry.path)}` for `{name}`, but `{repository}` has no such folder."
+            )
+            beside = (each.relative_to(root).as_posix() for each in folder.parent.glob("*/"))
+            hint = did_you_mean(entry.path, sorted(beside)) or "Write the path from the root of the repository."
+            at = scope.places.get(f"services.{repository.lower()}:{name}")
+            yield _build_gap(repository, at, reason, hint, MISSING_FOLDER, values=(name,))
+
+
+def _verify_named_services(scope: Scope, audited: Audited) -> Iterator[Gap]:
+    """Yield a gap for each single service whose repository probably has a wrong name."""
+    known = {name.lower() for name in audited.repositories}
+    for repository, entries in (scope.named_services or {}).items():
+        if repository in known or not _is_evaluated(repository, scope):
+            continue
+        close = _find_repository(repository, sorted(audited.repositories), _SIMILARITY)
+        if close or audited.is_fixed:
+            reason = f"`services` has a service of `{clip(repository)}`, but no audited repository has this name."
+            hint = f"Did you mean `{close}`?" if close else "Add the repository to `sources`, or remove the entry."
+            at = scope.places.get(f"services.{repository}:{min(entries)}")
+            yield _build_gap(repository, at, reason, hint, MISSING_HOME, hint_type="source")
 
 
 def _find_repository(name: str, repositories: list[str], similarity: float) -> str:

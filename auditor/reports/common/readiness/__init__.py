@@ -15,6 +15,8 @@ from auditor.words import inflect, join_words, plural, shorten_list
 __all__ = ["readiness_of"]
 
 TITLE = "Safe releases"
+ASSUMED = " (assumed)"
+"""Follows the name of a service without proof of production."""
 POSTPONED = "postponed in auditor.yaml"
 COLUMNS = {
     "signatures": "signatures",
@@ -66,6 +68,7 @@ def name_rows(table: Readiness) -> dict[str, str]:
     return {
         row.name: one_line((short if counts[short[row.name]] == 1 else long)[row.name])
         + f" ({row.kind})" * (row.kind in ("repository", "cluster") and not row.runs_no_service)
+        + (ASSUMED if row.assumed else "")
         for row in table.shown
     }
 

@@ -1,0 +1,217 @@
+"""List what may be a service, without proof of production. A service is a name and a folder in a repository.
+
+The sources are the entries in auditor.yaml, the images that jobs push, and the folders with a Dockerfile. Sources with
+the same name or folder are one candidate. `folders` then joins the candidates with what production runs.
+"""
+
+import re
+from collections.abc import Iterable, Iterator
+
+from msgspec import Struct
+
+from auditor.analysis.readiness.footprint import Footprint, name_image
+from auditor.analysis.scope.declared import matches_images
+from auditor.analysis.scope.first_party import declares_images
+from auditor.analysis.scope.services import is_non_production, list_named_services
+from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_build_image
+from auditor.model.evidence import Evidence
+from auditor.model.facts.pipelines import Job
+from auditor.model.record import group_by
+
+_NO_SERVICES = frozenset(
+    "benchmark benchmarks devcontainer doc docs e2e example examples fixtures github hack local mock mocks "  # noqa: SIM905
+    "node_modules sample samples scripts template testdata third_party vendor".split()
+)
+"""Folders and images for tests, examples and development. `production: false` removes any other wrong row."""
+_PACKAGING = frozenset({"build", "container", "containers", "deploy", "deployment", "docker", "prod", "production"})
+"""Folders and suffixes of a Dockerfile that belong to the service around them."""
+_LITERAL = re.compile(r"[a-z0-9][\w.-]*")
+_DOCKERFILE_WORD = re.compile(r"(?i)[._-]?(?:docker|container)file[._-]?")
+
+
+class Candidate(Struct, kw_only=True, eq=False):
+    """A possible service."""
+
+    repository: str
+    name: str
+    """Empty for a push whose name a variable hides."""
+    folder: str = ""
+    """Its folder in the repository: `.` for the root, "" if it is unknown."""
+    contexts: set[str] = set()
+    """The known build contexts of its images."""
+    images: list[str] = []
+    jobs: set[str] = set()
+    """The jobs and pipelines that push an image with its name."""
+    has_code: bool = True
+    is_likely: bool = True
+    """Whether it gets a row even if production runs no image with its name."""
+    is_declared: bool = False
+    is_excluded: bool = False
+    """Whether auditor.yaml states that it does not run in production."""
+    has_no_images: bool = False
+
+    def add(self, other: Candidate) -> None:
+        """Add another source for the same service. The folder of a Dockerfile outranks the build context `.`."""
+        self.images += [image for image in other.images if image not in self.images]
+        self.jobs |= other.jobs
+        self.contexts |= other.contexts
+        self.has_code |= other.has_code
+        if not self.folder or (self.folder == "." and not self.is_declared):
+            self.folder = other.folder or self.folder
+
+
+def list_candidates(evidence: Evidence, repository: Footprint, jobs: Iterable[str]) -> list[Candidate]:
+    """Return the candidates of a repository. `jobs`: those of its jobs that build or publish images."""
+    if is_non_production(evidence.scope, repository.name):
+        return []
+    found = list(_list_declared(evidence, repository.name))
+    if repository.has_no_images:
+        return found
+    releasing = (job for job in jobs if _may_release(evidence.job[job], evidence))
+    pushes = [each for job in releasing for each in _list_pushes(evidence, repository.name, job)]
+    named, hidden = [each for each in pushes if each.name], [each for each in pushes if not each.name]
+    repository.nameless_builders.update(*(each.jobs for each in hidden))
+    folders = list(_list_dockerfiles(evidence, repository.name))
+    folders += _list_contexts(repository, hidden, has_dockerfile=bool(folders))
+
+    # The entry of the repository, or the call of an unread workflow, can name what is built from these folders.
+    claimed = repository.claimed_images.difference(*(each.images for each in found))
+    if (hidden or not named) and (folders or repository.migration_folders):
+        mentioned = sorted((claimed | repository.passed_images) - {""})
+        named += [Candidate(repository=repository.name, name=it.rpartition("/")[2], images=[it]) for it in mentioned]
+    found += _merge(found, [each for each in named if _may_be_service(each, evidence)])
+    other_folders = _merge(found, folders)
+    if named and not hidden:
+        # Another Dockerfile is then probably not for production, unless it is beside the folder of a service.
+        parents = {each.folder.rpartition("/")[0] for each in found if each.folder not in ("", ".")}
+        for each in other_folders:
+            each.is_likely = each.folder != "." and each.folder.rpartition("/")[0] in parents
+    return found if claimed else found + other_folders
+
+
+def _merge(found: list[Candidate], sources: list[Candidate]) -> list[Candidate]:
+    """Add each source to the candidate with its name, or else with its folder. Return the remaining ones."""
+    by_name, by_image = group_by(found, simplify), {image: each for each in found for image in each.images}
+    remaining: list[Candidate] = []
+    for source in sources:
+        namesakes = [by_image[image] for image in source.images if image in by_image]
+        namesakes += [each for name in (source.folder, *source.images) if "/" in name for each in by_name.get(name, ())]
+        namesakes += [each for each in by_name.get(simplify(source), ()) if _may_share_folder(each, source)]
+        if namesakes:
+            namesakes[0].add(source)
+        else:
+            remaining.append(source)
+            by_name.setdefault(simplify(source), []).append(source)
+    by_folder = group_by((each for each in found if each.folder), lambda each: each.folder)
+    for folder, same in group_by(remaining, lambda each: each.folder).items():
+        # Several images from one folder are several services, but a Dockerfile adds none to them.
+        owners = [each for each in by_folder.get(folder, ()) if not (each.jobs and same[0].jobs)]
+        if owners and len(same) == 1:
+            owners[0].add(same[0])
+            remaining.remove(same[0])
+    return remaining
+
+
+def _may_share_folder(first: Candidate, second: Candidate) -> bool:
+    """Return False for two services such as `orders/api` and `billing/api`."""
+    if first.is_declared or bool(first.jobs) != bool(
+        second.jobs
+    ):  # a build context can contain the Dockerfile's folder
+        return True
+    return len({first.folder, second.folder} - {"", "."}) < 2
+
+
+def simplify(candidate: Candidate) -> str:
+    """Return the name by which a candidate is compared. An entry can have a whole folder or image as its name."""
+    return candidate.name if "/" in candidate.name else simplify_name(candidate.name, candidate.repository)
+
+
+def simplify_name(name: str, repository: str) -> str:
+    """Return the last part of an image without the name of a repository. In `acme/shop`, `shop-api` becomes `api`."""
+    prefix, name = (re.sub(r"[^a-z0-9]", "", each.rpartition("/")[2].lower()) for each in (repository, name))
+    return name.removeprefix(prefix) or prefix
+
+
+def is_auxiliary(name: str, repository: str) -> bool:
+    """Return whether a folder or image is clearly for another stage, for the build, or only for migrations."""
+    name = name.lower().removeprefix(repository.rpartition("/")[2].lower()).strip("._-")
+    return name in _NO_SERVICES or "migrat" in name or ends_with_other_environment(name) or names_build_image(name)
+
+
+def _may_be_service(push: Candidate, evidence: Evidence) -> bool:
+    patterns = evidence.scope.production.images if declares_images(evidence.scope) else ["*"]
+    is_listed = patterns == ["*"] or all(matches_images(patterns, image) for image in push.images)
+    return is_listed and not is_auxiliary(push.name, push.repository)
+
+
+def _list_declared(evidence: Evidence, repository: str) -> Iterator[Candidate]:
+    for name, entry in list_named_services(evidence.scope, repository).items():
+        yield Candidate(
+            repository=repository,
+            name=name,
+            folder=entry.path,
+            contexts={entry.path} - {""},
+            images=list(map(name_image, entry.images or ())),
+            has_code=bool(entry.path),
+            is_declared=True,
+            is_excluded=entry.production is False,
+            has_no_images=entry.images == [],
+        )
+
+
+def _list_pushes(evidence: Evidence, repository: str, identity: str) -> Iterator[Candidate]:
+    """Yield the images that a job builds and pushes. The last part of a name is enough, as in `$REGISTRY/api`."""
+    job = evidence.job[identity]
+    contexts = {each.image: each.context or "" for each in job.builds or ()}
+    running = {each.image: each.name for each in job.production_images or () if each.is_release}
+    pushed = [each.image for each in job.builds or () if each.pushes]
+    pushed += [each.image for each in job.publishes or () if each.by == "build"]
+    for image in dict.fromkeys(pushed):
+        whole = name_image(image) or running.get(image, "")
+        name = (whole or image).rpartition("/")[2].lower()
+        yield Candidate(
+            repository=repository,
+            name=name if _LITERAL.fullmatch(name) else "",
+            folder=contexts.get(image, ""),
+            contexts={contexts.get(image, "")} - {""},
+            images=[whole] if whole else [],
+            jobs={identity, job.pipeline},
+        )
+
+
+def _may_release(job: Job, evidence: Evidence) -> bool:
+    """Return False for a job of another stage, and for one in a shared workflow, which builds the code of its callers."""
+    if any(each.is_release for each in job.production_images or ()):
+        return True
+    pipeline = evidence.pipeline.get(job.pipeline)
+    is_shared = {start.cause for start in (pipeline and pipeline.starts) or ()} == {"call"}
+    return not (is_shared or (job.publishes and all(each.for_stage for each in job.publishes)))
+
+
+def _list_dockerfiles(evidence: Evidence, repository: str) -> Iterator[Candidate]:
+    """Yield a candidate for each Dockerfile, named after its suffix, its folder or its repository."""
+    fact = evidence.repository.get(repository)
+    paths = dict.fromkeys((fact and fact.dockerfiles) or ())
+    for path in paths:
+        *folders, file = path.split("/")
+        suffix = _DOCKERFILE_WORD.sub("", file).lower()
+        is_variant = suffix and "/".join([*folders, "Dockerfile"]) in paths
+        if is_variant or any(is_auxiliary(each, repository) for each in (*folders, suffix)):
+            continue
+        while folders and folders[-1].lstrip(".") in _PACKAGING:
+            folders.pop()
+        yield _name_folder(repository, "/".join(folders) or ".", "" if suffix in _PACKAGING else suffix)
+
+
+def _list_contexts(repository: Footprint, hidden: list[Candidate], *, has_dockerfile: bool) -> Iterator[Candidate]:
+    """Yield the folders of the pushes without a name. Tools such as Jib and ko need no Dockerfile."""
+    for push in hidden:
+        folder = push.folder or "."
+        is_service = not any(is_auxiliary(each, repository.name) for each in folder.split("/"))
+        if is_service and not has_dockerfile:
+            yield _name_folder(repository.name, folder)
+
+
+def _name_folder(repository: str, folder: str, name: str = "") -> Candidate:
+    name = name or (repository if folder == "." else folder).rpartition("/")[2]
+    return Candidate(repository=repository, name=name.lower(), folder=folder)

@@ -1,0 +1,156 @@
+"""Join the candidates with the images that production runs, and give each remaining one a row of its own.
+
+Doubt about production never removes a row. Such a row is *assumed*, until auditor.yaml declares it.
+"""
+
+from collections import defaultdict
+from collections.abc import Container, Iterator
+
+from msgspec import Struct
+
+from auditor.analysis.readiness.candidates import Candidate, is_auxiliary, simplify, simplify_name
+from auditor.analysis.readiness.footprint import Footprint, Workload
+from auditor.analysis.readiness.inventory import Inventory
+from auditor.analysis.scope.first_party import is_well_known
+from auditor.model.record import group_by
+
+
+class ImageGroup(Struct, kw_only=True, eq=False):
+    """The images of one service."""
+
+    images: list[str]
+    """The images that only this service runs. The first one gives it its name. Empty if they are unknown."""
+    workloads: list[Workload] = []
+    repository: str
+    """The repository with the code of the first image, or else the one that declares, describes or deploys it. Empty if
+    only a running cluster shows the image."""
+    candidate: Candidate | None = None
+    """Its name and folder in `repository`."""
+    companions: list[Candidate] = []
+    """The candidates of its other images, such as a sidecar or a Job."""
+    is_proven: bool = True
+    """Whether a workload or a deployment shows that it runs in production."""
+    possible_workloads: list[Workload] = []
+    """The workloads that may run it in production, but that no control has evaluated for it."""
+
+    def list_candidates(self) -> list[Candidate]:
+        """Return the candidates of all its images."""
+        return [self.candidate, *self.companions] if self.candidate else self.companions
+
+
+class Folders:
+    """The candidates of all repositories. `built`: the images whose repository is known."""
+
+    def __init__(self, inventory: Inventory, built: Container[str]) -> None:
+        self._inventory, self._built = inventory, built
+        candidates = [each for own in inventory.candidates.values() for each in own]
+        self._by_image = {image: each for each in reversed(candidates) for image in each.images}
+        self._by_name = group_by(candidates, lambda each: (each.repository, simplify(each)))
+        self._everywhere: dict[str, set[Candidate]] = defaultdict(set)
+        """The names that the image of a candidate can have in another repository."""
+        for each in candidates:
+            prefix = simplify_name(each.repository, "")
+            for name in (simplify(each), prefix + simplify(each)):
+                self._everywhere[name].add(each)
+        self._joined: set[Candidate] = set()
+
+    def complete(self, groups: list[ImageGroup]) -> list[ImageGroup]:
+        """Return the groups with their candidates, and with a group for each other candidate and possible workload."""
+        for group in groups:
+            self._join_by_name(group)
+        described = group_by((each for each in groups if each.repository), lambda each: each.repository)
+        shared = {it.repository for each in groups for it in each.workloads if it.repository != each.repository}
+        added: list[ImageGroup] = []
+        for name, repository in self._inventory.footprints.items():
+            if len(own := described.get(name, [])) == 1 and name not in shared:
+                self._join_only_folder(own[0], repository)
+            added += self._list_remaining(repository, own)
+        return self._add_possible_workloads([*groups, *added])
+
+    def _find(self, image: str, repository: str) -> Candidate | None:
+        """Return the candidate of an image. A name connects two repositories only if no other service has it."""
+        if image in self._by_image or is_well_known(image):
+            return self._by_image.get(image)
+        found = self._by_name.get((repository, simplify_name(image, repository)), [])
+        if not found and image not in self._built:
+            # In its own repository, the image of the folder `api` can have any prefix, as in `orders-api`.
+            ending = self._by_name.get((repository, simplify_name(image.rpartition("-")[2], "")), [])
+            found = [each for each in ending if not each.images] or list(
+                self._everywhere.get(simplify_name(image, ""), ())
+            )
+        # Only auditor.yaml can connect a name with an image that no file describes.
+        return found[0] if len(found) == 1 and (repository or found[0].is_declared) else None
+
+    def _join_by_name(self, group: ImageGroup) -> None:
+        sidecars = {image for workload in group.workloads for image in workload.images}
+        self._joined.update(filter(None, (self._find(each, group.repository) for each in {*group.images, *sidecars})))
+        candidate, *others = (self._find(image, group.repository) for image in group.images)
+        group.companions = [each for each in others if each and each is not candidate and not each.is_excluded]
+        if candidate is None or candidate.is_excluded:  # an entry cannot hide what production runs
+            return
+        if candidate.repository == group.repository or group.images[0] not in self._built:
+            group.repository, group.candidate = candidate.repository, candidate
+
+    def _join_only_folder(self, group: ImageGroup, repository: Footprint) -> None:
+        """Join the only service of a repository with its only code that no known image is built from."""
+        candidates = self._inventory.candidates.get(repository.name, [])
+        free = [
+            each
+            for each in candidates
+            if each.is_likely and not (each in self._joined or each.images or each.is_excluded)
+        ]
+        if repository.migration_folders and not (candidates or repository.builders):
+            free = [Candidate(repository=repository.name, name=repository.name.rpartition("/")[2], folder=".")]
+        unnamed = [each for each in free if each.is_declared or not each.jobs]
+        chosen = unnamed if len(unnamed) == 1 else [each for each in unnamed if each.folder == "."]
+        if group.candidate is None and len(chosen) == 1 and group.images[0] not in self._built:
+            group.candidate = chosen[0]
+            self._joined.add(chosen[0])
+
+    def _list_remaining(self, repository: Footprint, proven: list[ImageGroup]) -> Iterator[ImageGroup]:
+        """Yield a group for each candidate of a repository that production is not known to run."""
+        candidates = self._inventory.candidates.get(repository.name, [])
+        remaining = [each for each in candidates if each not in self._joined and not each.is_excluded]
+        remaining = [each for each in remaining if each.is_declared or self._may_guess(each, repository, proven)]
+        is_one_service = not proven and repository.is_own_service and len(remaining) == 1
+        deploying = {each.pipeline for each in repository.deployments} if not proven else set()
+        for each in remaining:
+            if each.is_declared or not is_one_service:  # otherwise, the repository has its row
+                is_proven = is_one_service or (repository.is_own_service and not deploying.isdisjoint(each.jobs))
+                yield ImageGroup(
+                    images=list(each.images), repository=repository.name, candidate=each, is_proven=is_proven
+                )
+
+    def _may_guess(self, candidate: Candidate, repository: Footprint, proven: list[ImageGroup]) -> bool:
+        """Return whether a push or a Dockerfile is enough for a row."""
+        if self._inventory.has_cluster or not candidate.is_likely:
+            return False
+        if candidate.jobs or candidate.images:
+            return True
+        # A Dockerfile can be a second name for what is deployed, unless each service has a folder of its own.
+        folders = {each.candidate.folder if each.candidate else "" for each in proven}
+        return folders.isdisjoint({"", "."}) and not (repository.other_platforms or repository.other_systems)
+
+    def _add_possible_workloads(self, groups: list[ImageGroup]) -> list[ImageGroup]:
+        """Give each workload whose stage or owner is unknown to its service, or to a new one."""
+        of_candidate = {group.candidate: group for group in groups if group.candidate}
+        of_image = {image: group for group in groups for each in group.workloads for image in each.images}
+        of_image |= {image: group for group in groups for image in group.images}
+        for workload in () if self._inventory.has_cluster else self._inventory.possible_workloads:
+            for image in workload.all_images:
+                candidate = self._find(image, workload.repository)
+                group = of_image.get(image) or (of_candidate.get(candidate) if candidate else None)
+                if group is None and candidate is None and self._is_new_service(image, workload):
+                    group = of_image[image] = ImageGroup(
+                        images=[image], repository=workload.repository, is_proven=False
+                    )
+                    groups.append(group)
+                if group is not None:
+                    group.possible_workloads.append(workload)
+        return groups
+
+    def _is_new_service(self, image: str, workload: Workload) -> bool:
+        repository = self._inventory.footprints.get(workload.repository)
+        if repository is None or image != workload.main_image or repository.has_no_images:
+            return False
+        return not (repository.is_own_service or is_auxiliary(image.rpartition("/")[2], repository.name))

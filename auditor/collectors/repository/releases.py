@@ -1,0 +1,60 @@
+"""Search a repository for what shows how it is released: Dockerfiles, templates of Deployments, and names of tools."""
+
+import re
+from collections.abc import Collection
+from pathlib import Path
+from typing import NamedTuple
+
+from auditor.readers.text import files
+
+_DOCKERFILE = re.compile(r"(?i)(?:[\w.-]+\.)?(?:docker|container)file(?:[._-](?!dockerignore$|md$)[\w.-]+)?")
+_AUTOMATION = re.compile(
+    r"(?i)(?<!lock)\.(?:ya?ml|gotmpl|tmpl|template|tpl|j2|sh|bash|ps1|mk|tf|hcl|cue|jsonnet|libsonnet|groovy|nix|bzl|bazel)$"
+    r"|(?:^|/)(?:make|just|jenkins|tilt|earth)file[^/]*$"
+)
+"""Pipelines, scripts, manifests and their templates."""
+_DEPLOYMENT = re.compile(rb"(?m)^kind: deployment\s")
+_TOOLS = {
+    "signatures": (b"cosign", b"sigstore", b"notation", b"notaryproject", b"content_trust", b"binauthz", b"chains."),
+    "attestations": (b"attest", b"slsa", b"in-toto", b"chains."),
+    "digests": (b"digest", b"sha256:", b"kbld", b"skaffold", b"werf", b"ko_docker_repo", b"ko apply", b"ko resolve"),
+    "rollouts": (
+        b"kind: rollout",
+        b'"rollout"',
+        b"'rollout'",
+        b"flagger",
+        b"argo-rollouts",
+        b"argo rollouts",
+        b"kruise",
+    ),
+}
+"""Prerequisite -> words that indicate a tool for it. A match can only prevent a ✕."""
+
+
+class Mentions(NamedTuple):
+    """The result of a search."""
+
+    without_tools: list[str]
+    deployment_files: list[str]
+
+
+def list_dockerfiles(paths: Collection[str]) -> list[str]:
+    """Return the Dockerfiles, except those of container actions."""
+    actions = {path.rpartition("/")[0] for path in paths if path.rpartition("/")[2] in ("action.yml", "action.yaml")}
+    parts = (path.rpartition("/") for path in paths)
+    return sorted("".join(each) for each in parts if _DOCKERFILE.fullmatch(each[2]) and each[0] not in actions)
+
+
+def search_automation(root: Path, paths: Collection[str]) -> Mentions:
+    """Return the prerequisites for which no file names a tool, and the files with a Deployment."""
+    missing, deployments = set(_TOOLS), []
+    for path in filter(_AUTOMATION.search, paths):
+        try:
+            text = files.read_listed(root / path, root=root, is_tracked=False).lower()
+        except files.Unreadable:  # it may name any tool
+            return Mentions([], [])
+        text = text.replace(b"annotation", b"")
+        missing = {name for name in missing if not any(word in text for word in _TOOLS[name])}
+        if b"kind: deployment" in text and _DEPLOYMENT.search(text):
+            deployments.append(path)
+    return Mentions(sorted(missing), sorted(deployments) if "rollouts" in missing else [])
