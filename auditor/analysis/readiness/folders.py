@@ -147,6 +147,8 @@ class Folders:
                     groups.append(group)
                 if group is not None:
                     group.possible_workloads.append(workload)
+                elif candidate is not None and not candidate.is_excluded:  # its repository has the row
+                    self._inventory.footprints[candidate.repository].possible_workloads.append(workload)
         return groups
 
     def _is_new_service(self, image: str, workload: Workload) -> bool:

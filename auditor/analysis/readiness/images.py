@@ -50,9 +50,9 @@ class Images:
         by_repository = group_by(Folders(self._inventory, self.built).complete(proven), lambda group: group.repository)
         named = {group.images[0]: group for group in by_repository.pop("", ())}
         for repository, own in by_repository.items():
-            first = [group for group in own if group.is_proven] or own  # a guess renames no other service
-            if len(first) == 1 and self._has_name_of_repository(first[0]):
-                named[repository] = first[0]
+            main = [group for group in own if group.is_proven] or own  # a guess renames no other service
+            if len(main) == 1 and self._has_name_of_repository(main[0]):
+                named[repository] = main[0]
             named |= _name_after_images(repository, [group for group in own if group is not named.get(repository)])
         return named
 

@@ -254,7 +254,7 @@ def _add_candidate(service: Footprint, candidate: Candidate, home: Footprint) ->
         with_code = {*service.own_images[:1], *candidate.images}
         service.unread_images = [image for image in service.unread_images if image not in with_code]
     if not (service.own_images or candidate.has_no_images):
-        service.builders[""] = set(candidate.jobs or home.builders.get("", ()))
+        service.builders[""] = set(candidate.jobs or home.builders.get("", set()))
 
 
 def _name_entry(group: ImageGroup) -> str:

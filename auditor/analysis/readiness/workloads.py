@@ -3,7 +3,6 @@
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 
-from auditor.analysis.kinds import JOBS
 from auditor.analysis.readiness.candidates import is_auxiliary
 from auditor.analysis.readiness.footprint import Workload, name_image
 from auditor.analysis.scope.declared import matches_any
@@ -89,11 +88,10 @@ def _list_in_charts(evidence: Evidence, is_own: IsOwn) -> Iterator[Workload]:
         if chart.production is False:
             continue
         identity, repository = resource_id(variant), container_of(variant, evidence.containers)
-        if image := name_image(chart.default_image or ""):
-            main = next((each for each in chart.objects or () if each.kind not in JOBS), None)
+        if image := name_image(chart.default_image or ""):  # its containers are unknown
             yield Workload(
                 id=identity,
-                kind=main.kind if main else "",
+                kind="Deployment" if _has_deployment(identity, evidence) else "",
                 name=chart.name,
                 namespace=chart.namespace,
                 repository=repository,
@@ -125,6 +123,13 @@ def _list_in_charts(evidence: Evidence, is_own: IsOwn) -> Iterator[Workload]:
                 all_images=[_name(each.image) for each in ordered],
                 has_tag=not any(digest for _, digest in images),
             )
+
+
+def _has_deployment(chart: str, evidence: Evidence) -> bool:
+    """Return whether a template of a chart has a Deployment."""
+    name = container_of(chart, evidence.containers)
+    paths = evidence.repository[name].deployment_files if name in evidence.repository else ()
+    return any(f"{name}/{path}".startswith(f"{chart}/") for path in paths or ())
 
 
 def _name(reference: str) -> str:
