@@ -125,6 +125,8 @@ def _find_effect(command: Command, start: Start, context: JobContext) -> Effect 
         if names or (sql and all(map(shapes.is_harmless_sql, sql))):
             return None if all(map(shapes.is_harmless_sql, sql)) else "unknown"
     migrations.record_migration(command, context)
+    if match is None and any(each.unlisted_option for each in touches):
+        return "unknown"
     if touches and None not in (verbs := [each.command for each in touches]):
         is_forward = goes_forward(" ".join(map(str, verbs))) and not any(each.wipe for each in touches)
         return "forward" if is_forward and command.name not in migrations.CLIENTS else "migration"

@@ -1,10 +1,15 @@
 """Find the settings that may let a framework or a migration tool change the schema on its own."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 
-from auditor.analysis.reconciliation.shapes.migrations import SETTINGS_FILES, is_safe_setting
+from auditor.analysis.reconciliation.shapes.migrations import (
+    SETTINGS_FILES,
+    TOOL_OPTIONS,
+    is_harmless_sql,
+    is_safe_setting,
+)
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.readers.text.yaml import Node, TextError, parse
 
@@ -27,6 +32,26 @@ def find_tool(name: str) -> str | None:
     """Return the tool whose name the keys of a settings file omit, None if the file has no settings for production."""
     tool = next((tool for glob, tool in SETTINGS_FILES.items() if fnmatchcase(name, glob)), None)
     return None if tool is None or is_for_other_stage(name) else tool
+
+
+def find_unlisted_option(tool: str, arguments: Sequence[str]) -> str:
+    """Return the name of the first option of a migration tool that is not known to be safe, or ""."""
+    globs = f"{TOOL_OPTIONS['*']} {TOOL_OPTIONS.get(tool, '')}".split()
+    for word, following in zip(arguments, [*arguments[1:], ""], strict=False):
+        name, equals, value = word.partition("=")
+        if not (re.match(r"--?[A-Za-z]", name) or (equals and tool in {"rails", "rake"})):  # such as `VERSION=1`
+            continue
+        key, value = re.sub(r"[^a-z0-9]", "", name.lower()), value if equals else following
+        if tool in SETTINGS_FILES.values() and key in {"configfiles", "defaultsfile"}:
+            is_safe = all(find_tool(path.rpartition("/")[2]) for path in value.split(","))
+        elif tool in {"flyway", "liquibase"} and not any(fnmatchcase(key, glob) for glob in globs):
+            is_safe = is_harmless_sql(value) if key == "initsql" else is_safe_setting(tool + key, value)
+            is_safe |= tool == "liquibase" and name.startswith("-D")  # a parameter of the changelog
+        else:
+            is_safe = any(fnmatchcase(key, glob) for glob in globs)
+        if not is_safe:
+            return name
+    return ""
 
 
 def list_in_variables(variables: Iterable[tuple[str, str]]) -> Iterator[Setting]:

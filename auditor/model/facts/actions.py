@@ -332,6 +332,9 @@ class Touch(Record, frozen=True, kw_only=True):
     wipe: str | UnsetType = UNSET
     """The program's subcommand and options that can delete data without a forward migration, such as
     `db push --force-reset`. Missing for other commands."""
+    unlisted_option: str | UnsetType = UNSET
+    """The first option of a migration tool that is not known to be safe, such as `-no-versioning`. Missing if there is
+    none."""
     third_party: bool | UnsetType = UNSET
     """`true` if the command deploys only images of other publishers. Missing otherwise."""
     leg: int | UnsetType = UNSET

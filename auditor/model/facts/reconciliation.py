@@ -63,7 +63,7 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     """For an image: whether a delivery sets it, so that other files can add a tag or digest. For a migration:
     whether it is a variable or property."""
     is_known: bool = False
-    """For a command of a release: whether it is built in, so that a description under `tools` cannot change its effect."""
+    """For a command of a job: whether it is built in, so that a description under `tools` cannot change its effect."""
     is_hook: bool = False
     """For a migration: whether a lifecycle hook of the container runs it."""
     command: str = ""

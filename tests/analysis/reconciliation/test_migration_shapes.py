@@ -6,7 +6,7 @@ import pytest
 
 from auditor.analysis.reconciliation.containers import list_container_items, read_surroundings
 from auditor.analysis.reconciliation.image_sources import list_source_items
-from auditor.analysis.reconciliation.shapes.migrations import is_harmless, is_harmless_sql
+from auditor.analysis.reconciliation.shapes.migrations import is_harmless, is_harmless_sql, list_schema_commands
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.configuration import Scope
 from auditor.model.place import At
@@ -186,6 +186,84 @@ def test_entry_points_and_settings_files_need_a_known_shape(tmp_path, files, unk
     assert [item.command or item.text for _, item in items] == unknown
 
 
-def test_the_value_of_an_option_and_a_command_of_psql_excuse_nothing():
-    assert (is_harmless(["shop", "db", "status"]), is_harmless(["shop", "wipe", "--keep", "logs"])) == (True, False)
-    assert [is_harmless_sql(f"\\c shop\n{each};") for each in ("SELECT 1", "DROP TABLE a")] == [True, False]
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        ("goose -dir db postgres $URL status", True),
+        ("rails db:migrate:status", True),
+        ("manage.py migrate --check", True),
+        ("prisma migrate status", True),
+        ("redis-cli ping", True),
+        ("shop --version", True),
+        ("shop wipe logs", False),
+        ("shop check", False),
+        ("shop build", False),
+        ("shop test", False),
+        ("shop cache:rebuild", False),
+        ("shop restore --version 3", False),
+        ("rake wipe:logs", False),
+        ("manage.py wipe logs --list", False),
+    ],
+)
+def test_a_word_is_harmless_only_for_the_programs_that_define_it(command, expected):
+    assert is_harmless(command.split()) == expected
+
+
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        ("shop migrate --env prod status", False),
+        ("./migrate.sh status", False),
+        ("npm run db:types:generate", False),
+        ("shop wait job/migrate", False),
+        ("shop db wipe logs", True),
+        ("shop db:wipe logs", True),
+        ("shop migrate --table logs", True),
+    ],
+)
+def test_an_operand_does_not_excuse_a_command_that_names_the_schema(command, expected):
+    assert any(list_schema_commands(command)) == expected
+
+
+@pytest.mark.parametrize(
+    ("sql", "expected"),
+    [
+        ("\\c shop\nSELECT count(*), now() FROM a WHERE id IN (1) /* drop */; -- it's done", True),
+        ("INSERT INTO \"plans\" (id, name) VALUES (1, 'drop(') ON CONFLICT (id) DO UPDATE SET name = 'a'", True),
+        ("GRANT SELECT, DELETE ON carts TO shop; SET lock_timeout = '5s'; VACUUM (ANALYZE) carts", True),
+        ("SELECT 'CREATE DATABASE a' WHERE NOT EXISTS (SELECT FROM pg_database WHERE datname = 'a')\\gexec", True),
+        ("\\c shop\nDROP TABLE a", False),
+        ("select wipe_all()", False),
+        ('SELECT * FROM "count"(), shop.now ()', False),
+        ("INSERT INTO log VALUES (wipe_all())", False),
+        ("SELECT * INTO b FROM a", False),
+        ("SELECT 'DROP TABLE a' \\gexec", False),
+        ("SELECT 1\nDELETE FROM carts", False),
+        ("BEGIN wipe_all(); COMMIT", False),
+        ("SELECT 1 /* it's */; DROP TABLE a; /* it's */", False),
+        ("\\lo_unlink 7", False),
+    ],
+)
+def test_each_part_of_a_statement_must_be_listed(sql, expected):
+    assert is_harmless_sql(sql) == expected
+
+
+@pytest.mark.parametrize(
+    ("script", "count"),
+    [
+        ("goose -dir db -table=versions -v up", 0),
+        ("python manage.py migrate --no-input", 0),
+        ("php artisan migrate --force", 0),
+        ("rails db:migrate RAILS_ENV=production", 0),
+        ("flyway -url=$URL -configFiles=db/flyway.conf -initSql='SET lock_timeout = 5' migrate", 0),
+        ("liquibase --changelog-file db.xml -Downer=shop update", 0),
+        ("mvn -B -DskipTests flyway:migrate -Dflyway.url=$URL", 0),
+        ("goose -no-versioning up", 1),
+        ("python manage.py migrate --fake", 1),
+        ("rails db:migrate VERSION=20240101", 1),
+        ("flyway -configFiles=flyway-dev.conf migrate", 1),
+        ("flyway -initSql='DELETE FROM carts' migrate", 1),
+    ],
+)
+def test_each_option_of_a_migration_tool_must_be_listed(tmp_path, script, count):
+    assert len(list_unknown(tmp_path, "Job", command=["sh", "-c", script])) == count

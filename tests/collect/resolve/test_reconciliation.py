@@ -398,6 +398,7 @@ COPY = 'tools: [{programs: [shopctl], commands: {copy: {effect: copy, source: "{
         ("shopctl migrate up", "", "unknown"),
         ("shopctl migrate up", FORWARD, "pass"),
         ("shopctl migrate down", FORWARD, "unknown"),
+        ("goose -no-versioning down", "", "fail"),
         ("shopctl migrate status", "", "not_applicable"),
         ("shopctl migrate reset --no-input --skip-seed --wait", "", "unknown"),
         ("shopctl migrate up --dry-run", "", "not_applicable"),
@@ -413,12 +414,29 @@ def test_a_job_that_mentions_migrations_needs_a_description(tmp_path, command, t
     [
         ("tidy", 0),
         ("tidy\n        env: {DATABASE_URL: '${{ secrets.SHOP }}'}", 1),
+        ("tidy logs\n        env: {DATABASE_URL: '${{ secrets.SHOP }}'}", 1),
+        ("psql ${{ secrets.DATABASE_URL }} -c 'select wipe_all()'", 1),
+        ("psql ${{ secrets.DATABASE_URL }} -c 'select 1' -c 'select now()'", 0),
         ("python manage.py tidy ${{ secrets.DB_PASSWORD }}", 1),
         ("python manage.py collectstatic ${{ secrets.DB_PASSWORD }}", 0),
     ],
 )
 def test_a_step_with_the_credential_of_a_database_needs_a_recognized_command(tmp_path, step, count):
     assert len(questions(audit(tmp_path, release(deploy=step) | MIGRATION))) == count
+
+
+@pytest.mark.parametrize(
+    ("command", "option"),
+    [
+        ("goose -dir migrations up", ""),
+        ("goose -no-versioning up", "-no-versioning"),
+        ("mvn -B flyway:migrate -Dflyway.skipExecutingMigrations=true", "-skipExecutingMigrations"),
+    ],
+)
+def test_the_question_about_a_migration_names_its_unlisted_option(tmp_path, command, option):
+    report = audit(tmp_path, release(deploy=command) | MIGRATION)
+    assert [option in each.text for each in questions(report)] == ([True] if option else [])
+    assert (mark(report, "migrations") == "unknown") == bool(option)
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,13 @@ NEGATIONS = _LISTS.words("negations")
 TOOL_NAMES = _LISTS.words("tool_names")
 USER_SWITCHERS = _LISTS.words("user_switchers")
 SETTINGS_FILES = _LISTS.mapping("settings_files")
-_STATEMENTS = tuple(_LISTS.words("harmless_statements"))
+TOOL_OPTIONS = _LISTS.mapping("tool_options")
+_GROUPS, _CALLS = _LISTS.words("command_groups"), _LISTS.words("harmless_calls")
+_STATEMENTS = "|".join(sorted(_LISTS.words("harmless_statements")))
+_SQL_TEXT = r"""(?s)'(?:[^'\\]|\\[^'])*'|"[^"]*"|`[^`]*`|--[^\n]*|/\*(?!!).*?\*/"""
+"""A string, a quoted name or a comment."""
+_OTHER_SQL = r"""['\\]|\b(?:alter|call|create|delete|drop|exec|execute|into|merge|truncate|(?<!do )(?<!key )update)\b"""
+"""An unclosed string, a command of psql, or a further statement. SQL Server needs no `;` before it."""
 _SERVERS = _LISTS.words("servers")
 _SWITCHES = _LISTS.mapping("switches")
 _TOOLS, _TOOL_SETTINGS = _LISTS.words("configured_tools"), _LISTS.words("tool_settings")
@@ -30,10 +36,24 @@ def is_harmless(words: Sequence[str]) -> bool:
     """Return whether a command is known to change no schema."""
     if words[0].rpartition("/")[2] in _PROGRAMS or _matches(_COMMANDS, words):
         return True
-    # The word after an option can be its value, as in `wipe --keep logs`.
+    if list(words[1:]) in (["--help"], ["--version"]):
+        return True
+    from auditor.analysis.tools.loading import list_words
+
+    # Any other program can give these words its own meaning.
+    program = words[0].rpartition("/")[2]
+    if not (list_words(program, "migrating") or list_words(program, "migrating of migrate")):
+        return False
+    parts = [part for word in _list_operands(words) for part in word.split(":")]
+    if not _REPORTING.isdisjoint(words) and _GROUPS.issuperset(parts[:1]):
+        return True
+    return next((part for part in parts if part not in _GROUPS), "") in _READING
+
+
+def _list_operands(words: Sequence[str]) -> list[str]:
+    """Return the arguments that can be subcommands. The word after an option can be its value, as in `--keep logs`."""
     operands = (word for before, word in pairwise(words) if not before.startswith("-") or "=" in before)
-    subcommands = (word.rpartition(":")[2] for word in operands if "/" not in word)
-    return not (_READING.isdisjoint(subcommands) and _REPORTING.isdisjoint(words))
+    return [word for word in operands if not word.startswith("-") and set(word).isdisjoint("/$=")]
 
 
 def is_server(words: Sequence[str]) -> bool:
@@ -49,11 +69,20 @@ def _matches(phrases: frozenset[str], words: Sequence[str]) -> bool:
 
 def is_harmless_sql(text: str) -> bool:
     """Return whether a text has statements, and all of them keep the schema and the rows."""
-    code = re.sub(r"'[^']*'|--.*", "", text).lower()
+    text = re.sub(
+        r"(?i)select '(create database [\w\"-]+)'( where [^;\\]*)\\gexec", r"\1\2;", text
+    )  # it runs its result
+    code = re.sub(_SQL_TEXT, lambda found: " " if found[0][0] in "-/" else "_", text).lower()
     code = re.sub(r"(?m)^\s*\\.*", r"\g<0>;", code)  # a command of psql ends with its line
     statements = [" ".join(each.split()) for each in code.split(";") if each.strip()]
-    creates_table = any(each.startswith("select") and " into " in each for each in statements)
-    return bool(statements) and not creates_table and all(each.startswith(_STATEMENTS) for each in statements)
+    return bool(statements) and all(map(_is_harmless_statement, statements))
+
+
+def _is_harmless_statement(statement: str) -> bool:
+    if (start := re.match(rf"(?:{_STATEMENTS})(?!\w)", statement)) is None:
+        return False
+    rest = statement[start.end() :]
+    return _CALLS.issuperset(re.findall(r"(?<![\w.\]])([\w.\]]+) ?\(", rest)) and not re.search(_OTHER_SQL, rest)
 
 
 def is_safe_setting(name: str, value: str) -> bool:
@@ -76,14 +105,25 @@ def list_schema_commands(script: str) -> Iterator[str]:
 
 def _names_schema(words: list[str]) -> bool:
     # Paths, addresses and SQL can contain any word, so only subcommands and options can exempt a command.
-    plain = [word for word in words if "/" not in word and "$" not in word]
-    subcommands = [part for word in plain if word[0] != "-" and "=" not in word for part in _split_word(word)]
-    options = {word.partition("=")[0] for word in plain}
-    if words[0] in _PROGRAMS or not (NO_MIGRATION.isdisjoint(subcommands) and _REPORTING.isdisjoint(options)):
+    options = {word.partition("=")[0] for word in words}
+    if words[0] in _PROGRAMS or not _REPORTING.isdisjoint(options) or _has_exempt_subcommand(words):
         return False
     words = _PLACE_OPTION.sub("", " ".join(words)).split()
     text = " ".join(word for word in words if NEGATIONS.isdisjoint(_split_word(word)) or "/" in word)
     return bool(_SCHEMA.search(text)) or not TOOL_NAMES.isdisjoint(re.findall(r"\w+", text.lower()))
+
+
+def _has_exempt_subcommand(words: list[str]) -> bool:
+    """Return whether a command only lists or creates migrations. In `shop db wipe logs`, `logs` is no subcommand."""
+    is_operand = False
+    names_schema = False
+    for word in (words[0].rpartition("/")[2], *_list_operands(words)):
+        parts = _split_word(word)
+        if not NO_MIGRATION.isdisjoint(parts):
+            return not is_operand
+        names_schema |= not (_GROUPS | TOOL_NAMES).isdisjoint(parts)
+        is_operand = names_schema and parts[-1] not in _GROUPS | TOOL_NAMES | {"py", "sh"}
+    return False
 
 
 def _split_word(word: str) -> list[str]:

@@ -26,7 +26,7 @@ def list_job_items(jobs: Mapping[str, Job], scope: Scope, *, has_migrations: boo
     for _, job in with_entries(jobs, "builds") if signed else ():
         if job.pipeline in signed:
             signed[job.pipeline].update(each.image for each in job.builds or () if each.pushes and "/" in each.image)
-    for identity, job in with_entries(jobs, "unread", "publishes"):
+    for identity, job in with_entries(jobs, "unread", "publishes", "touches"):
         items: list[Unaccounted] = []
         if job.basis or any(touch.verb != "observe" and on_production(touch, scope) for touch in job.touches or ()):
             items += _list_migrations(job, has_migrations=has_migrations)
@@ -58,7 +58,11 @@ def _describe_unknown(rule: ItemRule, job: Job, unknown: UnknownCommand) -> Unac
 
 
 def _list_migrations(job: Job, *, has_migrations: bool) -> Iterator[Unaccounted]:
-    """Yield the unknown commands that name the schema or get its credential, and have no evaluated migration."""
+    """Yield the unknown commands that name the schema or get its credential, and have no evaluated migration. Also
+    yield the migrations with an unlisted option."""
+    for touch in job.touches or ():
+        if touch.unlisted_option:
+            yield replace(_describe("migration", job, f"{touch.tool} {touch.unlisted_option}", touch.at), is_known=True)
     evaluated = {touch.at for touch in job.touches or () if touch.verb == "migrate"}
     for unknown in job.unread:
         has_access = has_migrations and unknown.has_database_login and not is_harmless(unknown.command.split() or ["-"])

@@ -106,6 +106,9 @@ def _ask_about_job(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
             example=f'tools: [{{programs: ["{program}"], commands: {{"*": {{effect: copy, source: "{{1}}", images: "{{2}}"}}}}}}]',
         )
         return reason, (Answer(type="edit", text=edit), *([] if item.is_known else [describe]))
+    if item.is_known:
+        edit = f"If production does not need `{item.text.partition(' ')[2]}`, remove it."
+        return f"{subject}. This option is not known to apply only new migrations.", (Answer(type="edit", text=edit),)
     return f"{subject}, which may change the database, but its effect is unknown.", _answer_command(item.text)
 
 
@@ -183,7 +186,8 @@ def _ask_about_schema(item: Unaccounted, subject: str) -> tuple[str, tuple[Answe
         command = f"`{item.command}`" if item.command else "a migration"
         reason = f"{subject} runs {command} in {place}, and its effect on the database was not evaluated."
         edit = (
-            "If it migrates, call the tool and its subcommand directly in the `command` of a Job, such as `goose up`."
+            "If it migrates, call the tool and its subcommand directly in the `command` of a Job, such as `goose up`. "
+            "Remove options that change which migrations run."
         )
         text = "If the command changes no schema and deletes no data, describe it under `tools` in auditor.yaml."
         return reason, (*_offer_description(item.command, text, "none"), Answer(type="edit", text=edit))

@@ -152,7 +152,8 @@ class _Sources:
             if not touches and command.name in migrations.CLIENTS:  # its SQL was not understood
                 return [None]
             wipes = [f"{touch.tool} {touch.wipe}" for touch in touches if touch.wipe]
-            return [*(touch.command for touch in touches), *(attach_wipe(wipe, wipe) for wipe in wipes)]
+            verbs = (None if touch.unlisted_option else touch.command for touch in touches)
+            return [*verbs, *(attach_wipe(wipe, wipe) for wipe in wipes)]
         if path := tasks.find_script_path(command):
             found_path = self._find_source(path, folder)
             return ["up" if found_path and only_migrates_forward(found_path, command, self._context) else None]

@@ -2,7 +2,9 @@
 
 import re
 from functools import partial
+from itertools import pairwise
 
+from auditor.analysis.reconciliation.settings import find_unlisted_option
 from auditor.analysis.reconciliation.shapes.migrations import is_harmless, is_harmless_sql, is_server
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.migrations import local_databases
@@ -14,6 +16,7 @@ from auditor.analysis.tools.loading import find_options, list_words
 from auditor.analysis.vocabulary.secrets import is_for_database
 from auditor.model.record import Remark
 from auditor.readers.shell.state import Command
+from auditor.readers.text.references import mask_references
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "migrations.yaml")
@@ -26,6 +29,7 @@ REPORTS_ONLY = _LISTS.words("reporting_options")
 _ALIASES = {"django": "django-admin", "typeorm-ts-node-commonjs": "typeorm", "typeorm-ts-node-esm": "typeorm"}
 CLIENTS = _LISTS.words("database_clients")
 _OTHER_TOOLS = frozenset({*CLIENTS, *_ALIASES, "dotnet", "efbundle", "prisma"})
+_SQL_OPTIONS = frozenset({"--command", "--execute", "-Q", "-c", "-e"})
 _BACKWARD_TARGET = re.compile(r"-\d+|0")  # of tern
 _SUPABASE_HOSTED = frozenset({"db push", "migration repair"})
 _SUPABASE_LOCAL = frozenset({"db reset", "migration down", "migration up"})
@@ -187,7 +191,13 @@ def _record_build_tool(tool: str, command: Command, context: JobContext) -> None
 
 def list_statements(command: Command) -> list[str]:
     """Return the SQL in the arguments and the input of a database client."""
-    texts = [word for word in command.words[1:] if " " in word or word.startswith("\\")]
+    texts = [
+        word
+        for before, word in pairwise(command.words)
+        if " " in mask_references(word)
+        or word.startswith("\\")
+        or (before in _SQL_OPTIONS and not word.startswith("-"))
+    ]
     return [*texts, command.stdin] if command.stdin else texts
 
 
@@ -210,7 +220,7 @@ def _record_client(tool: str, command: Command, context: JobContext) -> None:
         record("run")
     elif _ACCOUNT.search(statements):
         record("", kind="change")
-    elif not is_harmless_sql(statements):
+    elif not is_harmless_sql(";".join(list_statements(command))):
         _doubt_with_login(command, context)
 
 
@@ -270,4 +280,15 @@ def record_change(
         disabled=[*disabled_timeouts(command), *(disabled or [])],
         unread=verbs is None,
         wipe=wipe,
+        unlisted_option=_find_option(tool, command, verbs) if verbs and not wipe else "",
     )
+
+
+def _find_option(tool: str, command: Command, verbs: str) -> str:
+    """Return the first option of a migration tool that is neither listed nor one of its evaluated subcommands."""
+    if tool in CLIENTS or not is_tool(tool) or names_reverting_script(f"db:{verbs}"):  # this is a finding already
+        return ""
+    words = [word for word in command.words[1:] if word.lstrip("-") not in verbs.replace("--", "").split()]
+    if command.name in _BUILD_TOOLS:  # its other options do not reach the plugin
+        words = [f"-{word.partition('.')[2]}" for word in words if word.startswith((f"-D{tool}.", f"-P{tool}."))]
+    return find_unlisted_option(tool, words)
