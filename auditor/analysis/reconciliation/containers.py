@@ -98,8 +98,8 @@ def list_container_items(
                     is_unparsed=any(each.is_unparsed for each in unknown),
                     images=[] if named or migrates or not around.is_own(image) else [split(image)[0]],
                 )
-        for setting, value, _ in list_in_variables([*_list_variables(container, around), *files.items()]):
-            yield replace(item, text=setting, known=hash_content(value), is_setting=True)
+        for each in list_in_variables([*_list_variables(container, around), *files.items()], item):
+            yield replace(each, images=[split(image)[0]]) if each.selects else each
 
 
 def _evaluate(

@@ -15,15 +15,16 @@ from auditor.analysis.vocabulary.stages import names_production
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.model.place import At
-from auditor.readers.text.dockerfile import Instruction, parse_dockerfile, read_start
+from auditor.readers.text.dockerfile import Instruction, is_dockerfile, parse_dockerfile, read_start
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 
 if TYPE_CHECKING:
     from auditor.analysis.steps.files.workspace import Workspace
 
-_DOCKERFILE = re.compile(r"(?i)(?:[\w.-]+\.)?(?:docker|container)file(?:[.-](?!dockerignore$|md$)[\w.-]+)?")
 _NOT_DEPLOYED = re.compile(r"(?:^|/)(?:\.[^/]+|docs?|e2e|examples?|fixtures|testdata|tests?)/")
+"""Folders whose files count only if a build uses them."""
+_NOWHERE = At(source="")
 _BASE_SCRIPT = re.compile(r"(?:/(?:[\w.-]+/)*)?[\w-]+\.sh")
 _VARIABLE = re.compile(r"""(?:^|\s)(\w+)(?:=|\s+(?=[^=]*$))("[^"]*"|\S*)""")
 
@@ -34,51 +35,74 @@ def list_source_items(
     """Yield the items of a repository. Each belongs to the nearest of `folders`, the IDs of its migration folders."""
     for path in paths:
         name = posixpath.basename(path)
-        is_read = _DOCKERFILE.fullmatch(name) or settings.find_tool(name) is not None
-        if not is_read or _NOT_DEPLOYED.search(path) or settings.is_for_other_stage(name):
+        if not is_dockerfile(name) and settings.find_tool(name) is None:
             continue
         from auditor.analysis.reconciliation.objects import identify_items
         from auditor.analysis.steps.files.workspace import Workspace
 
         identity = f"{place.name}/{path}"
+        item = Unaccounted(at=_NOWHERE, rule="migration", kind="file", name="", selectors=_list_selectors(path, paths))
         try:
-            items = list(_list_in_file(path, paths, Workspace((place.root,), context)))
+            items = list(_list_in_file(path, item, paths, Workspace((place.root,), context)))
         except (Unreadable, ValueError, TypeError) as error:
             at = context.mention(place.root / path, status=getattr(error, "reason", "it has an invalid instruction"))
-            items = [Unaccounted(at=at, rule="migration", kind="file", name="", text=name)]
+            items = [replace(item, at=at, text=name)]
         shared = {folder: len(posixpath.commonpath([folder, identity])) for folder in folders}
         for folder in (each for each in folders if shared[each] == max(shared.values())):
             yield from identify_items(f"{folder.rstrip('/')}/", (replace(item, name=identity) for item in items))
 
 
-def _list_in_file(path: str, paths: Sequence[str], workspace: Workspace) -> Iterator[Unaccounted]:
+def _list_selectors(path: str, paths: Sequence[str]) -> list[str]:
+    """Return `Unaccounted.selectors` of a file whose path suggests that production does not use it, or else []."""
+    folder = _NOT_DEPLOYED.search(path)
+    if is_dockerfile(path):
+        return [f"./{path}"] if folder or settings.is_for_other_stage(posixpath.basename(path)) else []
+    if folder is None:
+        return []
+    return [path, *(f"./{each}" for each in paths if each.startswith(path[: folder.end()]) and is_dockerfile(each))]
+
+
+def _list_in_file(path: str, item: Unaccounted, paths: Sequence[str], workspace: Workspace) -> Iterator[Unaccounted]:
     """Yield the items of a Dockerfile or settings file. Raises Unreadable, ValueError and TypeError."""
     if (document := workspace.document(path)) is None:
         return
-    name, text = posixpath.basename(path), decode_text(document.data).text
-    item = Unaccounted(at=At(source=document.source, line=1), rule="migration", kind="file", name="")
-    found = [] if _DOCKERFILE.fullmatch(name) else list(settings.list_in_file(name, text))
-    for instructions in _list_images(text) if _DOCKERFILE.fullmatch(name) else ():
+    text, item = decode_text(document.data).text, replace(item, at=At(source=document.source, line=1))
+    if not is_dockerfile(path):
+        for each in settings.list_in_file(posixpath.basename(path), text, item):
+            yield replace(each, selectors=[*each.selectors, path]) if each.selectors else each
+        return
+    lines = (number for number, line in enumerate(text.splitlines(), 1) if line.startswith(("CMD", "ENTRYPOINT")))
+    start_at = replace(item.at, line=max(lines, default=1))
+    for targets, instructions in _list_images(text):
+        own = replace(item, selectors=[f"./{path}#{target}" for target in targets] or item.selectors)
         script = read_start({each.name: each.arguments for each in instructions})
         variables = [pair for each in instructions if each.name == "ENV" for pair in _VARIABLE.findall(each.arguments)]
-        found += settings.list_in_variables([("", script), *((key, value.strip('"')) for key, value in variables)])
-        lines = (number for number, line in enumerate(text.splitlines(), 1) if line.startswith(("CMD", "ENTRYPOINT")))
-        at = replace(item.at, line=max(lines, default=1))
+        yield from settings.list_in_variables([("", script), *((key, it.strip('"')) for key, it in variables)], own)
+        if copied := list(_list_copied_settings(path, instructions)):
+            yield replace(own, text="COPY", known=hash_content(" ".join(copied)), selects=copied)
         if script:
-            yield from _list_unknown(script, replace(item, at=at, name=path), instructions, paths, workspace)
-    for key, value, line in found:
-        yield replace(item, at=replace(item.at, line=line), text=key, known=hash_content(value), is_setting=True)
+            yield from _list_unknown(script, replace(own, at=start_at, name=path), instructions, paths, workspace)
 
 
-def _list_images(text: str) -> Iterator[list[Instruction]]:
-    """Yield the instructions of each stage that production can run, with those that it inherits."""
+def _list_images(text: str) -> Iterator[tuple[list[str], list[Instruction]]]:
+    """Yield the targets that a build must select for each stage, and its instructions with those that it inherits.
+    A stage that appears to be for production needs no target."""
     stages, inherited = parse_dockerfile(text).stages, dict[str, list[Instruction]]()
     for stage in stages:
         inherited[stage.name] = [*inherited.get(stage.base.lower(), ()), *stage.instructions]
         is_part = any(stage.name in map(str.lower, each.sources) for each in stages)
         is_target = stage is stages[-1] or names_production(stage.name) or not is_part
-        if is_target and not settings.is_for_other_stage(stage.name):
-            yield inherited[stage.name]
+        targets = [stage.name, ""] if stage is stages[-1] else [stage.name]
+        yield [] if is_target and not settings.is_for_other_stage(stage.name) else targets, inherited[stage.name]
+
+
+def _list_copied_settings(path: str, instructions: list[Instruction]) -> Iterator[str]:
+    """Yield the possible paths of the settings files that a Dockerfile copies under a name without another stage."""
+    for words in (re.findall(r"[\w./-]+", each.arguments) for each in instructions if each.name in {"ADD", "COPY"}):
+        for source in (each for each in words[:-1] if settings.find_tool(posixpath.basename(each)) is not None):
+            is_renamed = settings.find_tool(posixpath.basename(words[-1])) is not None
+            if not settings.is_for_other_stage(posixpath.basename(words[-1] if is_renamed else source)):
+                yield from (posixpath.normpath(posixpath.join(each, source)) for each in ("", posixpath.dirname(path)))
 
 
 def _skip_base_script(script: str, instructions: list[Instruction], paths: Sequence[str]) -> str:

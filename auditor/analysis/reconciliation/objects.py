@@ -67,8 +67,8 @@ def identify_items(prefix: str, items: Iterable[Unaccounted]) -> Iterator[tuple[
         subject = subject.partition(" ")[0] if item.job or item.rule == "setting" else subject
         name = "/".join(filter(None, (item.rule, item.namespace, item.kind, item.name, subject)))
         same = found.setdefault(f"{prefix}unaccounted/{name.replace('#', '')}", [])
-        if all((each.text, each.known) != (item.text, item.known) for each in same):
+        if all((each.text, each.known, each.selectors) != (item.text, item.known, item.selectors) for each in same):
             same.append(item)
     for identity, same in found.items():
-        for number, item in enumerate(same, 1):
+        for number, item in enumerate(sorted(same, key=lambda each: bool(each.selectors)), 1):
             yield identity if number == 1 else f"{identity}/{number}", item

@@ -311,6 +311,8 @@ class Actions(Struct):
     dispatches: list[Dispatch] = []
     merges: list[Merge] = []
     proof_risks: list[ProofRisk] = []
+    token_script: At | None = None
+    """As `IdentityToken.script_at`."""
     inputs: list[Input] = []
 
     outputs: dict[str, Trace] = {}

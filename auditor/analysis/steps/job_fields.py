@@ -14,6 +14,7 @@ from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
 from auditor.analysis.steps.images.images import PUSHING_ACTION, UNNAMED_IMAGE
 from auditor.analysis.steps.outlines import outline_requests
 from auditor.analysis.vocabulary.secrets import is_for_image_registry
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.evidence.redaction import map_texts
 from auditor.model.facts.actions import Build, Touch, UnknownCommand
 from auditor.model.gap import Gap, gap_at
@@ -99,6 +100,7 @@ def action_fields(
     fields["proof_risks"] = list(dict.fromkeys(actions.proof_risks)) or UNSET
     fields["installations"] = _list_installations(actions) or UNSET
     fields["packages"] = sorted(set(actions.fetched.packages)) or UNSET
+    fields["dockerfiles"] = _list_dockerfiles(actions) or UNSET
     fields["unlisted"] = actions.unlisted or UNSET
     if "touches" in missing and actions.possible_changes:
         fields["possible_changes"] = actions.possible_changes
@@ -107,6 +109,16 @@ def action_fields(
     details = _find_detail_gaps(actions, identity)
     gaps += [gap for gap in details if publication == "release" or gap.kind != "job.publishes.tag"]
     return fields, [*gaps, *_find_setting_gaps(identity, fields)]
+
+
+def _list_dockerfiles(actions: Actions) -> list[str]:
+    """Return `Job.dockerfiles`."""
+    used = {each.at for each in actions.touches if each.builds_image and not names_other_environment(each.environment)}
+    for build in actions.builds:
+        names = [f"{build.image.rpartition('/')[2]} {tag}" for tag in build.tags or [""]]
+        if build.pushes and not all(map(names_other_environment, names)):
+            used.add(build.at)
+    return sorted({entry for at, entry in actions.fetched.dockerfiles if at in used})
 
 
 def list_unread(context: JobContext) -> list[UnknownCommand]:

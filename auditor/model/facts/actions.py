@@ -241,6 +241,8 @@ SAME_COMMAND = "unlisted-same-command"
 """`ProductionReason.rule` for a job that is production, because it has the command and target of a listed job."""
 LISTED_JOB = "job"
 """`Touch.tool` for a job that an entry of `services` lists, if none of its steps shows the change."""
+ANY_PACKAGE = "*"
+"""Stands for the packages in a file that cannot be read."""
 PULLED_IMAGE = "an image that a platform pulls"
 """`Touch.tool` for a push that counts as a change, because no command deploys the image."""
 
@@ -333,8 +335,8 @@ class Touch(Record, frozen=True, kw_only=True):
     """The program's subcommand and options that can delete data without a forward migration, such as
     `db push --force-reset`. Missing for other commands."""
     unlisted_option: str | UnsetType = UNSET
-    """The first option of a migration tool that is not known to be safe, such as `-no-versioning`. Missing if there is
-    none."""
+    """Outline of the first option of a migration tool that is not known to be safe, such as `-no-versioning`. Missing
+    if there is none."""
     third_party: bool | UnsetType = UNSET
     """`true` if the command deploys only images of other publishers. Missing otherwise."""
     leg: int | UnsetType = UNSET
@@ -536,7 +538,8 @@ class Upload(Record, frozen=True, kw_only=True):
     name: str = ""
     """Destination. Empty if it is not written literally."""
     packages: list[str] | UnsetType = UNSET
-    """Names in `package.json` and `pyproject.toml` in the folder of the step. Missing if there are none."""
+    """Names in `package.json` and `pyproject.toml` in the folder of the step, and `*` if one of these files cannot be
+    read. Missing if there are none."""
     at: At
 
 
@@ -752,6 +755,8 @@ class IdentityToken(Record, frozen=True, kw_only=True):
     """Variable that contains the token."""
     audiences: list[str]
     """Audiences of the token (`aud`)."""
+    script_at: At | UnsetType = UNSET
+    """In GitHub Actions, the first script that requests the token or logs in with it. Missing if there is none."""
     at: At
 
 

@@ -248,8 +248,12 @@ class Job(Fact, frozen=True, kw_only=True):
     inputs: list[Input] | UnsetType = UNSET
     """Everything that determines what the job does, other than the files of its own commit. Missing if there is nothing."""
     packages: list[str] | UnsetType = UNSET
-    """Packages of npm and PyPI that the job or its Dockerfile installs without a lock file or a hash. Missing if none are
-    known."""
+    """Packages of npm and PyPI that the job or its Dockerfile installs without a lock file or a hash. `*` stands for those
+    in a file that cannot be read. Missing if none are known."""
+    dockerfiles: list[str] | UnsetType = UNSET
+    """The Dockerfiles of the images that it pushes or deploys, unless their names or tags are for another
+    stage. Each is listed as `./PATH`, and as `./PATH#TARGET` if it is known which target the build selects. `*` stands
+    for a variable. Missing if none are known."""
     runner: list[str] | UnsetType = UNSET
     """Labels of the runner in `runs-on`, and `group:NAME` for its group. Missing for gocdnext and for calls."""
     runner_access: bool | UnsetType = UNSET
@@ -310,7 +314,7 @@ class Job(Fact, frozen=True, kw_only=True):
     attests: list[Attest] | None
     """Attestations that the job creates."""
     proof_risks: list[ProofRisk] | UnsetType = UNSET
-    """Unknown variables of cosign, and deletions in registries. Missing if there are none."""
+    """Unknown variables of cosign, deletions in registries, and scripts that cannot be parsed. Missing if there are none."""
     tag_creations: list[TagCreation] | None
     """Git tags and releases that the job creates."""
     run_checks: list[RunCheck] | None

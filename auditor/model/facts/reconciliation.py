@@ -62,6 +62,12 @@ class Unaccounted(Fact, frozen=True, kw_only=True):
     is_setting: bool = False
     """For an image: whether a delivery sets it, so that other files can add a tag or digest. For a migration:
     whether it is a variable or property."""
+    selectors: list[str] = []
+    """For an item that appears to be for another environment: production must select one of these, or it does not
+    count. Each is a profile, the path of a settings file, or an entry of `job.dockerfiles`."""
+    selects: list[str] = []
+    """The profiles that a setting activates, or the settings files that a Dockerfile copies. Such an item has no
+    question of its own, so the evidence does not keep it."""
     is_known: bool = False
     """For a command of a job: whether it is built in, so that a description under `tools` cannot change its effect."""
     is_hook: bool = False

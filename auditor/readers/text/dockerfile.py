@@ -17,6 +17,7 @@ _QUOTE_OR_HEREDOC = re.compile(
     r"""\\.|"(?>\\.|[^"\\])*+"?|'[^']*+'?|(?<!\S)\d*+<<(?P<dash>-?)\s*+["']?(?P<end>[\w.-]++)["']?(?!\S)"""
 )
 _WITH_HEREDOCS = frozenset({"ADD", "COPY", "ONBUILD", "RUN"})
+_NAME = re.compile(r"(?i)(?:docker|container)file(?!.*\.(?:dockerignore|md)$)")
 _SOURCE = re.compile(r"""(?:^--|[,=])from=["']?([^,"']+)""")
 
 
@@ -68,6 +69,11 @@ class Dockerfile(Struct, frozen=True):
                 needed.update(source.lower() for source in stage.sources if source)
                 stages.append(stage)
         return stages
+
+
+def is_dockerfile(path: str) -> bool:
+    """Return whether a path has the name of a Dockerfile, such as `api/Dockerfile.prod` or `Containerfile`."""
+    return _NAME.search(path.rpartition("/")[2]) is not None
 
 
 @cache_syntax_trees

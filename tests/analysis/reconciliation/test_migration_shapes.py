@@ -183,7 +183,7 @@ def test_entry_points_and_settings_files_need_a_known_shape(tmp_path, files, unk
         (tmp_path / name).write_text(text, "utf-8")
     place = RepositoryRoot(name="acme/shop", root=tmp_path, codeowners_root=tmp_path)
     items = list_source_items(place, list(files), ["acme/shop/migrations"], CollectContext(tmp_path, "", Scope()))
-    assert [item.command or item.text for _, item in items] == unknown
+    assert [item.command or item.text for _, item in items if not (item.selectors or item.selects)] == unknown
 
 
 @pytest.mark.parametrize(

@@ -430,6 +430,7 @@ def test_a_step_with_the_credential_of_a_database_needs_a_recognized_command(tmp
     [
         ("goose -dir migrations up", ""),
         ("goose -no-versioning up", "-no-versioning"),
+        ("goose -kHunter2 up", "`goose -k…`"),
         ("mvn -B flyway:migrate -Dflyway.skipExecutingMigrations=true", "-skipExecutingMigrations"),
     ],
 )
@@ -437,6 +438,42 @@ def test_the_question_about_a_migration_names_its_unlisted_option(tmp_path, comm
     report = audit(tmp_path, release(deploy=command) | MIGRATION)
     assert [option in each.text for each in questions(report)] == ([True] if option else [])
     assert (mark(report, "migrations") == "unknown") == bool(option)
+
+
+RESETS, CREATES = "FROM a\nCMD goose reset\n", "spring: {jpa: {hibernate: {ddl-auto: create}}}\n"
+STAGES = {"api/Dockerfile": 'FROM a AS prod\nCMD ["shop"]\nFROM prod AS local\nCMD goose reset\n'}
+LOCAL = {"application-local.yml": CREATES}
+LOCAL_BY_DEFAULT = LOCAL | {"application.yml": "spring: {profiles: {active: local}}"}
+
+
+def profile(name):
+    return {"app/shop.yaml": deployment(f"env: [{{name: SPRING_PROFILES_ACTIVE, value: {name}}}]")}
+
+
+@pytest.mark.parametrize(
+    ("arguments", "files", "count"),
+    [
+        (".", {"Dockerfile.local": RESETS, "examples/Dockerfile": RESETS, "examples/application.yml": CREATES}, 0),
+        ("-f Dockerfile.local .", {"Dockerfile.local": RESETS}, 1),
+        ("-f Dockerfile.$KIND .", {"Dockerfile.local": RESETS}, 1),
+        ("-f .docker/Dockerfile .", {".docker/Dockerfile": RESETS}, 1),
+        ("-f shop.image .", {"shop.image": RESETS}, 1),
+        ("examples", {"examples/Dockerfile": "FROM a", "examples/application.yml": CREATES}, 1),
+        ("--target prod api", STAGES, 0),
+        ("api", STAGES, 1),
+        (".", LOCAL | {"Dockerfile": "FROM a\nCOPY application-local.yml /config/"}, 0),
+        (".", LOCAL | {"Dockerfile": "FROM a\nCOPY application-local.yml /config/application.yml"}, 1),
+        (".", LOCAL | profile("local"), 1),
+        (".", {"application-pre-prod.yml": CREATES} | profile("prod"), 0),
+        (".", LOCAL_BY_DEFAULT, 1),
+        (".", LOCAL_BY_DEFAULT | profile("prod"), 0),
+    ],
+)
+def test_a_file_for_another_stage_counts_if_production_selects_it(tmp_path, arguments, files, count):
+    build = f"docker build -t {IMAGE}:1 {arguments} && docker push {IMAGE}:1"
+    test = "docker build -t shop -f examples/Dockerfile ."
+    report = audit(tmp_path, release(build=f"{build}\n          {test}", deploy="goose up") | MIGRATION | files)
+    assert (len(questions(report)), mark(report, "migrations") == "unknown") == (count, bool(count))
 
 
 @pytest.mark.parametrize(

@@ -15,6 +15,7 @@ NEGATIONS = _LISTS.words("negations")
 TOOL_NAMES = _LISTS.words("tool_names")
 USER_SWITCHERS = _LISTS.words("user_switchers")
 SETTINGS_FILES = _LISTS.mapping("settings_files")
+PROFILE_SETTINGS = tuple(_LISTS.words("profile_settings"))
 TOOL_OPTIONS = _LISTS.mapping("tool_options")
 _GROUPS, _CALLS = _LISTS.words("command_groups"), _LISTS.words("harmless_calls")
 _STATEMENTS = "|".join(sorted(_LISTS.words("harmless_statements")))
@@ -85,9 +86,14 @@ def _is_harmless_statement(statement: str) -> bool:
     return _CALLS.issuperset(re.findall(r"(?<![\w.\]])([\w.\]]+) ?\(", rest)) and not re.search(_OTHER_SQL, rest)
 
 
+def normalize_name(name: str) -> str:
+    """Return the name of a setting or an option as the lists have it."""
+    return re.sub(r"[^a-z0-9]", "", name.lower())
+
+
 def is_safe_setting(name: str, value: str) -> bool:
     """Return whether a variable or property is unrelated to the schema, or is listed with this value."""
-    key = re.sub(r"[^a-z0-9]", "", name.lower())
+    key = normalize_name(name)
     if switch := next(filter(key.endswith, _SWITCHES), None):
         return value.lower() in _SWITCHES[switch].split()
     tool = next(filter(key.startswith, _TOOLS), None)

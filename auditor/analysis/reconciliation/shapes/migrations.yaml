@@ -105,6 +105,10 @@ settings_files:
   liquibase*.properties: liquibase
   ormconfig.json: typeorm
 
+# Ends of the names of the settings that select profiles or further files with settings.
+profile_settings: [quarkusprofile, springconfigadditionallocation, springconfigimport, springconfiglocation,
+  springprofilesactive, springprofilesdefault, springprofilesinclude]
+
 # End of the name of a switch -> the values with which it changes no schema.
 switches:
   cleandisabled: "true"

@@ -14,6 +14,7 @@ from auditor.analysis.steps.commands.declared_matches import find_match
 from auditor.analysis.steps.commands.declared_steps import DeclaredStep
 from auditor.analysis.steps.commands.migrations import indirect_migrations, local_databases, migrations
 from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.credentials.loaded_secrets import note_token_use
 from auditor.analysis.steps.effects import messages, sboms, uploading
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.effects.github_writes import is_auto_release, record_github_write
@@ -82,6 +83,8 @@ _TEST_SCRIPT = re.compile(
 
 def interpret(command: Command, context: JobContext) -> None:
     """Record the effects of one command in `context.actions`."""
+    if command.name not in {":", "[", "[[", "echo", "test", "unset"}:
+        note_token_use(" ".join([*command.words, command.stdin]), command.at, context)
     if (match := find_match(command, context)) is None:
         _interpret_built_in(command, context)
         return

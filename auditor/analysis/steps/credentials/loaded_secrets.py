@@ -1,9 +1,10 @@
-"""Find the secrets that a command receives from a file with variables, or from a secret manager."""
+"""Find the secrets that a command receives from a file with variables, from a secret manager, or for an OIDC token."""
 
 import re
 
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.vocabulary.secrets import names_database_login, names_secret_manager
+from auditor.model.place import At
 
 ASSIGNMENT = re.compile(r"(?m)^(?:export )?(\w+) ?:?=(.*)$")
 _SELECTS_LINE = re.compile(r"""grep(?: -[EFwm1]+)* ['"]?\^?(\w+)=?['"]?(?: |$)""")
@@ -16,6 +17,11 @@ _READS_SECRET = re.compile(
     r"|gcloud secrets versions access|op read|vault kv get)[^()]*(?i:password|token|api.?key)['\"]?[ )]"
 )
 _LOADING_ACTION = re.compile(r"(?i)(?:fetch|get|load)[\w-]*secrets|secrets?-?(?:action|fetch|manager)|vault")
+_USES_OIDC_TOKEN = re.compile(
+    r"ACTIONS_ID_TOKEN_REQUEST_|getIDToken\(|--federated-token|--web-identity-token|create-cred-config| jwt="
+)
+"""The only two interfaces through which a step gets the OIDC token, and options that take it from an action."""
+_FOR_SIGNATURES = re.compile(r"""(?:audience=|getIDToken\(['"])sigstore\b""")
 _HAS_LOADED = "has loaded secrets"
 """Key in `Actions.current`, set when variables can contain secrets that the pipeline does not name."""
 
@@ -29,6 +35,12 @@ def note_action(name: str, context: JobContext) -> None:
     """Note an action that provides the values of a secret manager to later steps."""
     if loads_secrets(name):
         context.actions.current[_HAS_LOADED] = name
+
+
+def note_token_use(code: str, at: At, context: JobContext) -> None:
+    """Note code that requests the OIDC token of its job or logs in with it, other than for a signature."""
+    if context.actions.token_script is None and _USES_OIDC_TOKEN.search(code) and not _FOR_SIGNATURES.search(code):
+        context.actions.token_script = at
 
 
 def note_file(path: str, text: str, context: JobContext) -> None:

@@ -3,7 +3,7 @@
 import os
 import re
 import stat
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from pathlib import Path
 
@@ -14,6 +14,7 @@ from auditor.evidence.context import CollectContext
 from auditor.model.place import At
 from auditor.readers.folders import walk_names
 from auditor.readers.shell.state import Script
+from auditor.readers.text.dockerfile import is_dockerfile
 from auditor.readers.text.document import Document
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import PRUNED, Unreadable
@@ -23,7 +24,6 @@ from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import TextError, decode
 
 _LISTS = WordLists(__file__, "workspace.yaml")
-_DOCKERFILE = re.compile("[Dd]ockerfile|Containerfile")
 _COMPOSE_FILE = re.compile(r"compose.*\.y.*ml$")
 
 MAX_SETTINGS = 512 * 1024
@@ -93,6 +93,10 @@ class Workspace(Struct):
         if not relative or ".." in relative.split("/"):
             return None
         return next((root / relative for root in self.roots if os.path.lexists(f"{root}/{relative}")), None)
+
+    def contains(self, name: str) -> bool:
+        """Return whether the repository has a path. For a pattern such as `patches/*.patch`, its subfolder counts."""
+        return self.path(name.partition("*")[0].rpartition("/")[0] if "*" in name else name) is not None
 
     def folder(self, name: str) -> Path | None:
         """Return the local path of a folder, None if it does not exist. Raises Unreadable."""
@@ -183,20 +187,20 @@ class Workspace(Struct):
     def list_dockerfiles(self) -> list[str]:
         """Return the Dockerfiles in the first three levels of the repository."""
         if self._dockerfiles is None:
-            self._dockerfiles = sorted(self._find_paths(_DOCKERFILE, 3))
+            self._dockerfiles = sorted(self._find_paths(is_dockerfile, 3))
         return self._dockerfiles
 
     def list_compose_files(self) -> list[str]:
         """Return the Compose files in the first two levels of the repository."""
-        return sorted(self._find_paths(_COMPOSE_FILE, 2))
+        return sorted(self._find_paths(_COMPOSE_FILE.search, 2))
 
-    def _find_paths(self, name: re.Pattern[str], levels: int) -> Iterator[str]:
-        """Yield the paths with such a name in the first levels, except in hidden folders and dependencies."""
+    def _find_paths(self, is_wanted: Callable[[str], object], levels: int) -> Iterator[str]:
+        """Yield the paths with a wanted name in the first levels, except in hidden folders and dependencies."""
         folders = [""]
         for folder in folders:
             with suppress(OSError), os.scandir(self.roots[0] / folder) as entries:
                 for entry in entries:
-                    if name.search(entry.name):
+                    if is_wanted(entry.name):
                         yield folder + entry.name
                     is_searched = entry.name[0] != "." and entry.name not in PRUNED and folder.count("/") + 1 < levels
                     if is_searched and (entry.is_symlink() or entry.is_dir()):

@@ -197,7 +197,7 @@ class CheckedOutCode(Struct):
     def apply_patch(self, program: str, files: Iterable[str], folder: str, at: At) -> None:
         """Record `git apply`, `git am` or `patch`. Only a patch in the repository was reviewed with the commit."""
         paths = (self.context.find_own_path(self.resolve_path(folder, name)) for name in files if _PATCH.search(name))
-        if any(self.context.workspace.path(path.partition("*")[0].rstrip("/") or ".") for path in paths if path):
+        if any(self.context.workspace.contains(path) for path in paths if path):
             return
         inputs = [Input(type="file", name="patch", origin="unknown", source=explain_input("patch"), at=at)]
         if program != "git":  # its unlisted subcommand is an input already

@@ -74,6 +74,8 @@ class Fetched(Struct):
     """The images that its Dockerfiles start from or copy from."""
     located_builds: set[At] = set()
     """The builds for which the path of the Dockerfile is known."""
+    dockerfiles: list[tuple[At, str]] = []
+    """The location of each build, with its entries for `Job.dockerfiles`."""
     unlocated_builds: list[At] = []
     """The builds that can use any Dockerfile of the repository."""
     extracted: list[tuple[str, At]] = []

@@ -6,7 +6,6 @@ from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.vocabulary.unknown_inputs import explain_input
 from auditor.model.facts.inputs import Input
 from auditor.readers.shell.state import Command
-from auditor.readers.text.files import Unreadable
 
 _WITH_VALUE = frozenset(
     {"--directory", "--exclude", "--git-dir", "--namespace", "--repo", "--work-tree", "-C", "-R", "-c"}
@@ -25,13 +24,7 @@ def record_unlisted_command(command: Command, context: JobContext) -> None:
 
 def _find_name(command: Command, context: JobContext) -> str:
     def is_own(path: str) -> bool:
-        try:
-            if "*" in path:
-                folder = path.partition("*")[0].rpartition("/")[0]
-                return bool(folder) and context.workspace.folder(context.resolve_path(folder)) is not None
-            return path not in command.files and context.read_text(path, {}) is not None
-        except Unreadable:
-            return False
+        return path not in command.files and context.workspace.contains(context.resolve_path(path))
 
     if command.name not in CLIENTS:
         return ""

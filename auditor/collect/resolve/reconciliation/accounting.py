@@ -1,11 +1,15 @@
 """Decide whether a control evaluates an item in a manifest or chart."""
 
+import re
 from collections.abc import Mapping, Sequence
+from fnmatch import fnmatchcase
 from typing import Any
 
 from auditor.analysis.kubernetes.values import is_open
 from auditor.analysis.readiness.footprint import name_image
 from auditor.analysis.scope.declared import matches_any
+from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.kubernetes import Workload
 from auditor.model.facts.reconciliation import Unaccounted
@@ -17,6 +21,8 @@ from auditor.readers.text.images import split
 
 _UNREAD = frozenset({"workload", "workload.containers", "chart.containers"})
 """Kinds of gap that already ask what a delivery or chart runs."""
+_ACTIVE = re.compile(r"(?i)profile(?:s.?(?:active|default))?$")
+"""The settings that name the active profiles, unlike those that add some."""
 
 
 class Accounts:
@@ -44,6 +50,12 @@ class Accounts:
         unread = [gap for gap in gaps if gap.kind in _UNREAD and gap.origin == "file"]
         self._asked = {gap.path for gap in unread}
         self._asked_at = {(gap.source, gap.line): gap for gap in reversed(unread)}
+        items = (each for each in facts["unaccounted"].values() if not each.chart or each.chart in self._charts)
+        self._selecting = sorted((each for each in items if each.selects), key=lambda each: bool(each.selectors))
+        self._dockerfiles: dict[str, list[str]] = {}
+        for identity, job in with_entries(facts["job"], "builds", "touches"):
+            if not names_other_environment(job.environment):
+                self._dockerfiles.setdefault(repository_of(identity), []).extend(job.dockerfiles or ())
 
     def find_cause(self, item: Unaccounted) -> Gap | None:
         """Return the gap in which a reader reports the same field. It does not show which services are affected."""
@@ -51,6 +63,8 @@ class Accounts:
 
     def covers(self, item: Unaccounted) -> bool:
         """Return whether an item has a result or a question already, or concerns no service."""
+        if item.selects or (item.selectors and not self._is_selected(item)):
+            return True
         if item.chart and (item.chart not in self._charts or item.chart in self._asked):
             return True
         if (delivery := self._facts["delivery"].get(item.delivery)) is not None:
@@ -82,11 +96,32 @@ class Accounts:
         return any(each.unread or not item.command for each in commands)  # an unread one has a question already
 
     def _has_migrations(self, image: str) -> bool:
-        """Return whether a repository that builds an image has migrations. If none is known, any repository counts."""
+        """Return whether a repository that builds an image has migrations."""
+        prefixes = self._list_builders(image)
+        return any(identity.startswith(prefixes) for identity in self._facts["migration"])
+
+    def _list_builders(self, image: str) -> tuple[str, ...]:
+        """Return the ID prefixes of the repositories that build an image. If none is known, any repository counts."""
         jobs = self._facts["job"].items()
         builders = {repository_of(name) for name, job in jobs if any(each.image == image for each in job.builds or ())}
-        prefixes = tuple(f"{name}/" for name in builders) or ""
-        return any(identity.startswith(prefixes) for identity in self._facts["migration"])
+        return tuple(f"{name}/" for name in builders) or ("",)
+
+    def _is_selected(self, item: Unaccounted) -> bool:
+        """Return whether a build or a setting of production selects an item that appears to be for another stage."""
+        given = [each for each in self._selecting if each.kind != "file"]
+        if item.kind != "file":  # a file in a ConfigMap
+            return any(each.name == item.name and not set(each.selects).isdisjoint(item.selectors) for each in given)
+        names = (name for name in self._facts["repository"] if item.name.startswith(f"{name}/"))
+        repository = max(names, key=len, default="")
+        given = [each for each in given if item.name.startswith(self._list_builders(each.images[0]))]
+        # The active profiles of a container replace those in the files.
+        is_replaced = any(_ACTIVE.search(each.text) for each in given)
+        written = (each for each in self._selecting if each.name.startswith(f"{repository}/"))
+        selected = set(self._dockerfiles.get(repository, ()))
+        for each in (*given, *(each for each in written if not (is_replaced and _ACTIVE.search(each.text)))):
+            if not each.selectors or _is_among(each.selectors, selected):
+                selected.update(each.selects)
+        return _is_among(item.selectors, selected)
 
     def _covers_image(self, item: Unaccounted) -> bool:
         if (item.kind, item.name, item.at) in self._objects:  # the image of an evaluated container
@@ -98,6 +133,11 @@ class Accounts:
         if is_open(item.text) or "$" in item.text:
             return bool(versions)
         return any(tag in ("", each[0]) and digest in ("", each[1]) for each in versions)
+
+
+def _is_among(selectors: list[str], selected: set[str]) -> bool:
+    """Return whether a selector matches a selected name. A variable in the path of a Dockerfile selects no target."""
+    return any(("#" in each) == ("#" in glob) and fnmatchcase(each, glob) for each in selectors for glob in selected)
 
 
 def list_replaced(facts: Mapping[str, Mapping[str, Any]], resolved: Mapping[str, Workload]) -> list[str]:

@@ -8,12 +8,14 @@ from auditor.analysis.reconciliation.exemptions import hash_content, is_listed
 from auditor.analysis.reconciliation.objects import identify_items
 from auditor.analysis.reconciliation.shapes.migrations import is_harmless, list_schema_commands
 from auditor.analysis.scope.declared import on_production
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import UnknownCommand
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.reconciliation import ItemRule, Unaccounted
 from auditor.model.place import At
+from auditor.readers.text.dockerfile import is_dockerfile
 from auditor.readers.text.images import split
 
 WRAPPING_COPY = "imagetools create"
@@ -26,10 +28,12 @@ def list_job_items(jobs: Mapping[str, Job], scope: Scope, *, has_migrations: boo
     for _, job in with_entries(jobs, "builds") if signed else ():
         if job.pipeline in signed:
             signed[job.pipeline].update(each.image for each in job.builds or () if each.pushes and "/" in each.image)
-    for identity, job in with_entries(jobs, "unread", "publishes", "touches"):
+    for identity, job in with_entries(jobs, "unread", "publishes", "touches", "builds"):
         items: list[Unaccounted] = []
         if job.basis or any(touch.verb != "observe" and on_production(touch, scope) for touch in job.touches or ()):
             items += _list_migrations(job, has_migrations=has_migrations)
+        if has_migrations and not names_other_environment(job.environment):
+            items += _list_unread_dockerfiles(job)
         if job.pipeline in signed:  # without a signature, no digest has to be kept
             items += _list_image_commands(job, signed[job.pipeline])
             items += _list_wrapping_copies(job, jobs)
@@ -68,6 +72,13 @@ def _list_migrations(job: Job, *, has_migrations: bool) -> Iterator[Unaccounted]
         has_access = has_migrations and unknown.has_database_login and not is_harmless(unknown.command.split() or ["-"])
         if unknown.at not in evaluated and (has_access or any(list_schema_commands(unknown.command))):
             yield _describe_unknown("migration", job, unknown)
+
+
+def _list_unread_dockerfiles(job: Job) -> Iterator[Unaccounted]:
+    """Yield the Dockerfiles of a job whose entry points were not evaluated, because they have another name."""
+    for path in job.dockerfiles or ():
+        if set(path).isdisjoint("#*") and not is_dockerfile(path):
+            yield replace(_describe("migration", job, path, job.at), kind="file")
 
 
 def _list_wrapping_copies(job: Job, jobs: Mapping[str, Job]) -> Iterator[Unaccounted]:

@@ -106,6 +106,9 @@ def _ask_about_job(item: Unaccounted) -> tuple[str, tuple[Answer, ...]]:
             example=f'tools: [{{programs: ["{program}"], commands: {{"*": {{effect: copy, source: "{{1}}", images: "{{2}}"}}}}}}]',
         )
         return reason, (Answer(type="edit", text=edit), *([] if item.is_known else [describe]))
+    if item.kind == "file":
+        reason = f"Job `{item.name}` builds `{item.text}`, whose entry point was not read, and may change the database."
+        return reason, (Answer(type="edit", text="Rename the file so that its name contains `Dockerfile`."),)
     if item.is_known:
         edit = f"If production does not need `{item.text.partition(' ')[2]}`, remove it."
         return f"{subject}. This option is not known to apply only new migrations.", (Answer(type="edit", text=edit),)

@@ -349,7 +349,9 @@ def _add_details(
         outsiders_write_cache=writes_cache(lookup, for_outsiders=True) or UNSET,
         all_secrets=find_all_secrets([lookup], repository.find_action),
         accounts=job.reader.accounts.found or UNSET,
-        id_tokens=[IdentityToken(name="id-token", audiences=[], at=fact.at)] if actions.has_identity else [],
+        id_tokens=[IdentityToken(name="id-token", audiences=[], script_at=actions.token_script or UNSET, at=fact.at)]
+        if actions.has_identity
+        else [],
         cloud_logins=list_cloud_logins(actions, lookup, job.side_branches),
         chained_roles=list_chained_roles([*actions.logins, *job.reader.credentials.script_logins]) or UNSET,
         dispatch_targets=_list_dispatch_targets(job, repository) or UNSET,

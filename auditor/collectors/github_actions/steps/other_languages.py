@@ -10,6 +10,7 @@ from auditor.analysis.steps.commands.checks.r_checks import find_r_checks
 from auditor.analysis.steps.commands.checks.smoke_tests import STEP_NAME
 from auditor.analysis.steps.context import Clues, JobContext
 from auditor.analysis.steps.credentials.leaked_secrets import BUILTINS, record_arguments
+from auditor.analysis.steps.credentials.loaded_secrets import note_token_use
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
 from auditor.analysis.steps.effects.uploading import record_powershell_uploads
 from auditor.analysis.steps.inputs.downloads import record_powershell_downloads
@@ -73,6 +74,7 @@ def _doubt_arguments(at: At, context: JobContext) -> None:
 def _record_unknown_script(script: Script, program: str, lookup: Lookup, context: JobContext) -> None:
     """Record a script that is not evaluated. Each command of PowerShell is an unknown command of its own."""
     record_powershell_uploads(script.text, script.at, context)
+    note_token_use(script.text, script.at, context)
     if program not in POWERSHELL:
         first = next((line.strip() for line in script.text.splitlines() if line.strip()), "")
         context.add_unknown_command(f"{program[:40]} {first[:60]}", script.at, f"{program[:40]} script")

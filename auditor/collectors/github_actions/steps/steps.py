@@ -598,6 +598,7 @@ class StepReader(Struct, kw_only=True):
         self.has_upstream_files |= downloads_into_workspace(step)
         if action.name == "actions/github-script" and "script" in step.inputs:
             self.values.may_be_replaced |= "exportVariable" in step.inputs["script"].text
+            loaded_secrets.note_token_use(step.inputs["script"].text, action.at, self.context)
 
     def _check_out(self, step: Step, action: ActionStep, lookup: Lookup) -> None:
         """Record which code `actions/checkout` provides to later steps."""

@@ -51,11 +51,25 @@ def test_git_and_gh_fetch_code_only_with_listed_subcommands(tmp_path, script, qu
 
 VAULT = {"uses": f"hashicorp/vault-action@{'a1' * 20}", "with": {"method": "jwt", "secrets": "pay config | CONFIG"}}
 SCRIPT = 'aws sts assume-role-with-web-identity --role-arn "$ROLE" --web-identity-token "$TOKEN" > keys'
+REQUEST = (
+    'KEY=$(curl -H "Authorization: Bearer $ACTIONS_ID_TOKEN_REQUEST_TOKEN" "$ACTIONS_ID_TOKEN_REQUEST_URL&audience={}")'
+)
 LOGIN_QUESTION = "job/deploy.yml/deploy/login"
 LOGINS = {
     "Vault": (workflow(steps(VAULT, HELM), environment="production"), LOGIN_QUESTION),
     "Vault beside a role": (deploy(VAULT), LOGIN_QUESTION),
     "script": (workflow(steps(SCRIPT, HELM), environment="production"), LOGIN_QUESTION),
+    "script beside a role": (deploy(SCRIPT), LOGIN_QUESTION),
+    "request beside a role": (deploy(REQUEST.format("vault")), LOGIN_QUESTION),
+    "request beside a secret": (
+        workflow([*steps(REQUEST.format("vault")), *WITH_SECRET], environment="production"),
+        LOGIN_QUESTION,
+    ),
+    "JavaScript": (
+        deploy({"uses": "actions/github-script@v9", "with": {"script": "core.getIDToken()"}}),
+        LOGIN_QUESTION,
+    ),
+    "request for a signature": (deploy(REQUEST.format("sigstore")), ""),
     "secrets of the role": (deploy({"uses": "aws-actions/aws-secretsmanager-get-secrets@v2"}), ""),
     "secret of the environment": (workflow(WITH_SECRET, environment="production"), ""),
 }
@@ -73,11 +87,18 @@ LIBRARY = {
     "tools/pyproject.toml": '[project]\nname = "my_tools"',
 }
 DEPENDS = {"pay/package.json": '{"dependencies": {"@my-org/tools": "^1.0.0"}}'}
+TOO_LARGE = "#" * 600_000
 PACKAGES = {
     "argument": ("npm install -g @my-org/tools@latest", {}, "package/@my-org/tools"),
     "dependency": ("npm install", DEPENDS, "package/@my-org/tools"),
     "list": ("python -m pip install -r r.txt", {"pay/r.txt": "My.Tools>=1  # ours"}, "package/my-tools"),
     "image": ("docker build .", {"pay/Dockerfile": "FROM python\nRUN ls && pip install my-tools"}, "package/my-tools"),
+    "included list": (
+        "pip install -r a/r.txt",
+        {"pay/a/r.txt": "-r r.txt\n-r b", "pay/a/b": "my-tools"},
+        "package/my-tools",
+    ),
+    "large lock file": ("npm install", DEPENDS | {"pay/package-lock.json": TOO_LARGE}, ""),
     "lock file": ("npm install", DEPENDS | {"pay/package-lock.json": "{}"}, ""),
     "hash": ("pip install -r r.txt", {"pay/r.txt": "my-tools==1 --hash=sha256:1"}, ""),
     "third party": ("pip install requests", {}, ""),
@@ -87,6 +108,13 @@ PACKAGES = {
 @pytest.mark.parametrize(("script", "files", "question"), PACKAGES.values(), ids=PACKAGES)
 def test_production_installs_no_package_that_one_person_can_upload(tmp_path, script, files, question):
     assert count(audit(tmp_path, deploy(script) | LIBRARY | files)) == expect(question)
+
+
+@pytest.mark.parametrize("path", ["pay/r.txt", "tools/pyproject.toml"])
+def test_an_unreadable_file_can_name_any_package(tmp_path, path):
+    files = deploy("pip install -r r.txt") | LIBRARY | {"pay/r.txt": "requests", path: TOO_LARGE}
+    people, questions = count(audit(tmp_path, files))
+    assert (people, any(each.startswith("package/") for each in questions)) == (OPEN, True)
 
 
 @pytest.mark.parametrize(

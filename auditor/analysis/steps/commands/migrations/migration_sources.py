@@ -18,7 +18,7 @@ from auditor.analysis.steps.commands.migrations.wipes import WipingVerbs, attach
 from auditor.analysis.steps.context import Actions, JobContext
 from auditor.analysis.steps.scripts import tasks
 from auditor.readers.shell.state import Command, Script
-from auditor.readers.text.dockerfile import START, parse_dockerfile, read_start
+from auditor.readers.text.dockerfile import START, is_dockerfile, parse_dockerfile, read_start
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.images import split
 from auditor.readers.text.word_lists import WordLists
@@ -31,7 +31,6 @@ _PACKAGE_MANAGERS = frozenset({"bun", "npm", "pnpm", "yarn"})
 _COMPILED = re.compile(r"(?:.*/)?(?:build|dist|out)/(.+)\.([cm]?)js")
 REVERTS = re.compile(r"(?i)(?<![a-z])(?:down|drop|reset|revert|rollback|truncate|undo)(?![a-z])")
 _DEFAULT = re.compile(r"""\$\{[A-Za-z_]\w*:?[-=]["']?([\w:-]+)""")
-_DOCKERFILE = re.compile(r"(?i)(?:^|/)[^/]*(?:docker|container)file(?![^/]*\.(?:dockerignore|md)$)[^/]*$")
 
 
 def goes_forward(subcommands: str) -> bool:
@@ -56,7 +55,7 @@ def find_image_direction(image: str, command: Command, context: JobContext) -> s
     if not migration_names.mentions_migration(name.rpartition("/")[2]) or name.endswith("migrate/migrate"):
         return None
     try:
-        paths = filter(_DOCKERFILE.search, context.workspace.all_files())
+        paths = filter(is_dockerfile, context.workspace.all_files())
         stages = [(path, each) for path in paths for each in _list_starts(path, context.workspace.text(path, {}) or "")]
         text = read_start(stages[0][1]) if len(stages) == 1 else ""
     except Unreadable, ValueError, TypeError, RecursionError:

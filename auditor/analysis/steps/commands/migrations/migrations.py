@@ -10,7 +10,7 @@ from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.migrations import local_databases
 from auditor.analysis.steps.commands.migrations.timeouts import disabled_timeouts
 from auditor.analysis.steps.commands.migrations.wipes import WipingVerbs, attach_wipe, find_wipe
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.tools.loading import find_options, list_words
 from auditor.analysis.vocabulary.secrets import is_for_database
@@ -280,15 +280,16 @@ def record_change(
         disabled=[*disabled_timeouts(command), *(disabled or [])],
         unread=verbs is None,
         wipe=wipe,
-        unlisted_option=_find_option(tool, command, verbs) if verbs and not wipe else "",
+        unlisted_option=_find_option(tool, command, verbs, context) if verbs and not wipe else "",
     )
 
 
-def _find_option(tool: str, command: Command, verbs: str) -> str:
-    """Return the first option of a migration tool that is neither listed nor one of its evaluated subcommands."""
+def _find_option(tool: str, command: Command, verbs: str, context: JobContext) -> str:
+    """Return the outline of the first option of a migration tool that is neither listed nor among its `verbs`."""
     if tool in CLIENTS or not is_tool(tool) or names_reverting_script(f"db:{verbs}"):  # this is a finding already
         return ""
     words = [word for word in command.words[1:] if word.lstrip("-") not in verbs.replace("--", "").split()]
     if command.name in _BUILD_TOOLS:  # its other options do not reach the plugin
         words = [f"-{word.partition('.')[2]}" for word in words if word.startswith((f"-D{tool}.", f"-P{tool}."))]
-    return find_unlisted_option(tool, words)
+    option = find_unlisted_option(tool, words)
+    return option and context.outline(f"{tool} {remove_marks(option)}").partition(" ")[2]

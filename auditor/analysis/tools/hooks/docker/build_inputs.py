@@ -6,7 +6,7 @@ from contextlib import suppress
 
 from msgspec.structs import replace
 
-from auditor.analysis.steps.context import JobContext
+from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.files.workspace import join_path
 from auditor.analysis.steps.inputs.git_references import describe_git_reference
 from auditor.analysis.steps.inputs.packages import record_image_packages
@@ -23,21 +23,30 @@ MAX_ITEMS = 50
 _REMOTE = ("https://", "http://", "git://", "git@", "ssh://", "github.com/")
 _ARGUMENT = re.compile(r"""(?<!\S)(\w+)=["']?([^\s"']*)""")
 _VARIABLE = re.compile(r"\$\{(\w+)(?::?-([^${}]*))?\}|\$(\w+)")
+_ANY_TEXT = re.compile(r"\$\{\{.*?\}\}|\$\{.*?\}|\$\(.*\)|\$\w+")
 _REFERENCE = re.compile(r"""(?:git\+|github:|(?<![\w/@.])github\.com/(?=\S{1,200}@))[^\s"';]+|(?<=ADD )\S+\.git\b\S*""")
 
 
 def record_build_inputs(
-    folder: str, file: str, arguments: Iterable[str], contexts: Iterable[str], at: At, context: JobContext
+    folder: str,
+    file: str,
+    arguments: Iterable[str],
+    contexts: Iterable[str],
+    at: At,
+    context: JobContext,
+    target: str | None = None,
 ) -> None:
     """Record the inputs of a build. `folder`: its context; `arguments`, `contexts`: its build arguments and further
-    contexts, as `NAME=VALUE`."""
+    contexts, as `NAME=VALUE`; `target`: "" for the last stage, None if it is unknown."""
     actions, repository = context.actions, repository_of(context.identity)
     for source in (folder, *(each.partition("=")[2] for each in contexts)):
         if source.startswith("docker-image://"):
             actions.fetched.base_images.append((source.removeprefix("docker-image://"), at))
         elif found := describe_context(source, at, context):
             actions.inputs.append(found)
-    if (text := _read_dockerfile(folder, file, context)) is None:
+    local = folder.replace("{{defaultContext}}", ".").replace(".:", "./")
+    _note_dockerfile(local, file, target, at, context)
+    if (text := _read_dockerfile(local, file, context)) is None:
         actions.fetched.unlocated_builds.append(at)
         return
     actions.fetched.located_builds.add(at)
@@ -85,12 +94,24 @@ def list_possible_bases(context: JobContext) -> Iterator[Input]:
                     yield replace(found, possible_dockerfile=path)
 
 
+def _note_dockerfile(folder: str, file: str, target: str | None, at: At, context: JobContext) -> None:
+    """Note the Dockerfile and the target of a build, with `*` for each variable."""
+    for path in _list_paths(folder, file) if file != "-" and not folder.startswith(_REMOTE) else ():
+        name = _ANY_TEXT.sub("*", remove_marks(context.find_own_path(context.resolve_path(path)) or ""))
+        if "*" in name or context.workspace.path(name):
+            suffixes = [""] if target is None else ["", "#" + _ANY_TEXT.sub("*", remove_marks(target)).lower()]
+            context.actions.fetched.dockerfiles += [(at, f"./{name}{suffix}") for suffix in suffixes]
+
+
+def _list_paths(folder: str, file: str) -> list[str]:
+    """Return the paths at which a build looks for its Dockerfile."""
+    return [file] if file else [join_path(folder, name) for name in ("Dockerfile", "Containerfile")]
+
+
 def _read_dockerfile(folder: str, file: str, context: JobContext) -> str | None:
     """Return the Dockerfile of a build, "" if the repository has none for it, and None if its path is unknown."""
-    folder = folder.replace("{{defaultContext}}", ".").replace(".:", "./")
-    paths = [file] if file else [join_path(folder, name) for name in ("Dockerfile", "Containerfile")]
     with suppress(Unreadable):
-        for path in paths:
+        for path in _list_paths(folder, file):
             if "$" not in path and (text := context.read_text(path, context.actions.files)) is not None:
                 return text
         is_elsewhere = folder.startswith(_REMOTE) or (file or folder) == "-"

@@ -198,6 +198,7 @@ def _build(command: Command, words: list[str], context: JobContext, folder: str)
         arguments.all("--build-context"),
         command.at,
         context,
+        arguments.last("--target"),
     )
     for target in arguments.all("--cache-to"):
         record_cache_export(context, target, command.name, command.at)

@@ -30,13 +30,14 @@ def list_unknown_logins(item: SelectedJob) -> Iterator[Entrance]:
     has_stored_token = any(names_secret_manager(secret.name) for secret in job.secrets)
     actions = (each for each in job.images if each.role == "action" and not has_stored_token)
     loaders = [each for each in actions if loads_secrets(each.name) and not reads_with_role(each.name)]
-    unexplained = [touch for touch in item.changes if not _shows_login(touch, job)]
+    unexplained = [touch.at for touch in item.changes if not _shows_login(touch, job)]
+    unexplained += [token.script_at for token in job.id_tokens if token.script_at]  # also beside a recognized login
     if loaders or unexplained:
         way = f"through `{loaders[0].name}`" if loaders else "in a way that is not evaluated"
         reason = f"Job `{item.name}` may log in with its OIDC token {way}. It is unknown whether other branches can log in too."
         known = " ".join([job.environment, *sorted({each.name for each in loaders})])
         topic = ask("job", item.name, "login", known=known, hidden=True)
-        at = loaders[0].at if loaders else unexplained[0].at
+        at = loaders[0].at if loaders else unexplained[0]
         yield Entrance(ANY_REF, unread=doubt(reason, _HINT, at, topic=topic))
 
 

@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.packages import list_package_names
 from auditor.evidence.compressed import with_entries
+from auditor.model.facts.actions import ANY_PACKAGE
 from auditor.model.facts.pipelines import Job
 from auditor.model.gap import Gap
 from auditor.model.ids import local_name, repository_of
@@ -28,10 +29,16 @@ def ask_about_packages(audit: Audit) -> Iterator[tuple[str, Gap]]:
     for identity, job in (releasing | earlier).items():
         repository = repository_of(identity)
         for name, source, uploader in uploaders:
-            if name in (job.packages or ()) and not _needs_enough_people(source, uploader, repository, audit):
+            installed = job.packages or []
+            may_install = name in installed or (installed and ANY_PACKAGE in (name, *installed))
+            if may_install and not _needs_enough_people(source, uploader, repository, audit):
+                action, unread = f"installs the package `{name}`", ""
+                if name == ANY_PACKAGE or name not in installed:
+                    action = "may install a first-party package"
+                    unread = " A file with the names of the packages could not be read."
                 reason = (
-                    f"Job `{local_name(identity)}` installs the package `{name}` for production. One person may be able "
-                    f"to upload it with the credentials of `{source}`."
+                    f"Job `{local_name(identity)}` {action} for production. One person may be able to upload it with the "
+                    f"credentials of `{source}`.{unread}"
                 )
                 topic = ask("package", name, of=repository, known=repository_of(source), hidden=True)
                 yield repository, doubt(reason, _HINT, job.at, topic=topic)[0]
