@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.readiness.footprint import Footprint, name_image
 from auditor.analysis.scope.declared import matches_images
@@ -37,6 +38,8 @@ class Candidate(Struct, kw_only=True, eq=False):
     """Empty for a push whose name a variable hides."""
     folder: str = ""
     """Its folder in the repository: `.` for the root, "" if it is unknown."""
+    dockerfile: str = ""
+    """Path of its Dockerfile, "" if it is unknown."""
     contexts: set[str] = set()
     """The known build contexts of its images."""
     images: list[str] = []
@@ -53,6 +56,7 @@ class Candidate(Struct, kw_only=True, eq=False):
     def add(self, other: Candidate) -> None:
         """Add another source for the same service. The folder of a Dockerfile outranks the build context `.`."""
         self.images += [image for image in other.images if image not in self.images]
+        self.dockerfile = self.dockerfile or other.dockerfile
         self.jobs |= other.jobs
         self.contexts |= other.contexts
         self.has_code |= other.has_code
@@ -61,7 +65,7 @@ class Candidate(Struct, kw_only=True, eq=False):
 
 
 def list_candidates(evidence: Evidence, repository: Footprint, jobs: Iterable[str]) -> list[Candidate]:
-    """Return the candidates of a repository. `jobs`: those of its jobs that build or publish images."""
+    """Return the candidates of a repository, and set its `nameless_builders`. `jobs`: those that build or publish."""
     if is_non_production(evidence.scope, repository.name):
         return []
     found = list(_list_declared(evidence, repository.name))
@@ -81,22 +85,35 @@ def list_candidates(evidence: Evidence, repository: Footprint, jobs: Iterable[st
         named += [Candidate(repository=repository.name, name=it.rpartition("/")[2], images=[it]) for it in mentioned]
     found += _merge(found, [each for each in named if _may_be_service(each, evidence)])
     other_folders = _merge(found, folders)
-    if named and not hidden:
-        # Another Dockerfile is then probably not for production, unless it is beside the folder of a service.
-        parents = {each.folder.rpartition("/")[0] for each in found if each.folder not in ("", ".")}
-        for each in other_folders:
-            each.is_likely = each.folder != "." and each.folder.rpartition("/")[0] in parents
+    if pushes and all(each.dockerfile for each in hidden) and not _has_unread_builds(evidence, repository):
+        _doubt_unbuilt(other_folders, {each.dockerfile for each in hidden}, found)
     return found if claimed else found + other_folders
 
 
+def _has_unread_builds(evidence: Evidence, repository: Footprint) -> bool:
+    fact = evidence.repository.get(repository.name)
+    return repository.may_push_unread or (fact is not None and fact.other_pipelines is None)
+
+
+def _doubt_unbuilt(folders: list[Candidate], pushed: set[str], others: list[Candidate]) -> None:
+    """Mark each Dockerfile that no job pushes as unlikely, unless its folder is beside that of a service."""
+    services = [*others, *(each for each in folders if each.dockerfile in pushed)]
+    parents = {each.folder.rpartition("/")[0] for each in services if each.folder not in ("", ".")}
+    for each in folders:
+        is_sibling = each.folder != "." and each.folder.rpartition("/")[0] in parents
+        each.is_likely = is_sibling or not each.dockerfile or each.dockerfile in pushed
+
+
 def _merge(found: list[Candidate], sources: list[Candidate]) -> list[Candidate]:
-    """Add each source to the candidate with its name, or else with its folder. Return the remaining ones."""
+    """Add each source to the candidate with its name or Dockerfile, or else with its folder. Return the remaining ones."""
     by_name, by_image = group_by(found, simplify), {image: each for each in found for image in each.images}
+    by_dockerfile = group_by((each for each in found if each.dockerfile), lambda each: each.dockerfile)
     remaining: list[Candidate] = []
     for source in sources:
         namesakes = [by_image[image] for image in source.images if image in by_image]
         namesakes += [each for name in (source.folder, *source.images) if "/" in name for each in by_name.get(name, ())]
         namesakes += [each for each in by_name.get(simplify(source), ()) if _may_share_folder(each, source)]
+        namesakes += [] if source.jobs else by_dockerfile.get(source.dockerfile, [])
         if namesakes:
             namesakes[0].add(source)
         else:
@@ -114,11 +131,8 @@ def _merge(found: list[Candidate], sources: list[Candidate]) -> list[Candidate]:
 
 def _may_share_folder(first: Candidate, second: Candidate) -> bool:
     """Return False for two services such as `orders/api` and `billing/api`."""
-    if first.is_declared or bool(first.jobs) != bool(
-        second.jobs
-    ):  # a build context can contain the Dockerfile's folder
-        return True
-    return len({first.folder, second.folder} - {"", "."}) < 2
+    are_comparable = not first.is_declared and bool(first.jobs) == bool(second.jobs)  # a context can be any folder
+    return not are_comparable or len({first.folder, second.folder} - {"", "."}) < 2
 
 
 def simplify(candidate: Candidate) -> str:
@@ -166,6 +180,9 @@ def _list_pushes(evidence: Evidence, repository: str, identity: str) -> Iterator
     running = {each.image: each.name for each in job.production_images or () if each.is_release}
     pushed = [each.image for each in job.builds or () if each.pushes]
     pushed += [each.image for each in job.publishes or () if each.by == "build"]
+    files = {each.partition("#")[0].removeprefix("./") for each in job.dockerfiles or ()}
+    has_one_build = len(files) == len({each.at for each in job.builds or ()}) == 1
+    dockerfile = min(files) if has_one_build and "*" not in min(files) else ""
     for image in dict.fromkeys(pushed):
         whole = name_image(image) or running.get(image, "")
         name = (whole or image).rpartition("/")[2].lower()
@@ -173,6 +190,7 @@ def _list_pushes(evidence: Evidence, repository: str, identity: str) -> Iterator
             repository=repository,
             name=name if _LITERAL.fullmatch(name) else "",
             folder=contexts.get(image, ""),
+            dockerfile=dockerfile,
             contexts={contexts.get(image, "")} - {""},
             images=[whole] if whole else [],
             jobs={identity, job.pipeline},
@@ -200,7 +218,8 @@ def _list_dockerfiles(evidence: Evidence, repository: str) -> Iterator[Candidate
             continue
         while folders and folders[-1].lstrip(".") in _PACKAGING:
             folders.pop()
-        yield _name_folder(repository, "/".join(folders) or ".", "" if suffix in _PACKAGING else suffix)
+        found = _name_folder(repository, "/".join(folders) or ".", "" if suffix in _PACKAGING else suffix)
+        yield replace(found, dockerfile=path)
 
 
 def _list_contexts(repository: Footprint, hidden: list[Candidate], *, has_dockerfile: bool) -> Iterator[Candidate]:

@@ -143,6 +143,8 @@ class Footprint(Struct, kw_only=True):
     migration_folders: set[str] = set()
     deployments: list[Deployment] = []
     """The steps whose effects a repository has."""
+    may_push_unread: bool = False
+    """Whether one of its jobs calls an unread workflow that may push images."""
     passed_images: set[str] = set()
     """Images whose names its jobs pass to an unread workflow that may push them."""
     applies_terraform: bool = False

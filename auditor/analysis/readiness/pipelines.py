@@ -50,9 +50,9 @@ def record_jobs(evidence: Evidence, footprints: Mapping[str, Footprint]) -> list
             footprint = footprints[find_repository(identity) or ORGANIZATION]
             footprint.has_unread_deployment = footprint.has_unknown_step = True
     for identity, job in with_entries(evidence.job, single="possible_release"):
-        footprints[find_repository(identity) or ORGANIZATION].passed_images.update(
-            map(name_image, job.possible_images or ())
-        )
+        footprint = footprints[find_repository(identity) or ORGANIZATION]
+        footprint.may_push_unread = True
+        footprint.passed_images.update(map(name_image, job.possible_images or ()))
     return aliases
 
 

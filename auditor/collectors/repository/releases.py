@@ -6,8 +6,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from auditor.readers.text import files
+from auditor.readers.text.dockerfile import is_dockerfile
 
-_DOCKERFILE = re.compile(r"(?i)(?:[\w.-]+\.)?(?:docker|container)file(?:[._-](?!dockerignore$|md$)[\w.-]+)?")
+_USUAL_NAME = re.compile(r"(?:^|/)(?:Docker|Container)file[^/]*$|(?i:dockerfile)$")
+"""Excludes source code such as `dockerfile_parser.py`."""
 _AUTOMATION = re.compile(
     r"(?i)(?<!lock)\.(?:ya?ml|gotmpl|tmpl|template|tpl|j2|sh|bash|ps1|mk|tf|hcl|cue|jsonnet|libsonnet|groovy|nix|bzl|bazel)$"
     r"|(?:^|/)(?:make|just|jenkins|tilt|earth)file[^/]*$"
@@ -41,8 +43,8 @@ class Mentions(NamedTuple):
 def list_dockerfiles(paths: Collection[str]) -> list[str]:
     """Return the Dockerfiles, except those of container actions."""
     actions = {path.rpartition("/")[0] for path in paths if path.rpartition("/")[2] in ("action.yml", "action.yaml")}
-    parts = (path.rpartition("/") for path in paths)
-    return sorted("".join(each) for each in parts if _DOCKERFILE.fullmatch(each[2]) and each[0] not in actions)
+    found = (path for path in paths if is_dockerfile(path) and _USUAL_NAME.search(path))
+    return sorted(path for path in found if path.rpartition("/")[0] not in actions)
 
 
 def search_automation(root: Path, paths: Collection[str]) -> Mentions:

@@ -46,7 +46,13 @@ def test_a_dockerfile_is_enough_for_an_assumed_row(tmp_path):
 
 
 def test_tests_variants_and_actions_get_no_row(tmp_path):
-    others = ["tests/load/Dockerfile", "services/api/Dockerfile.dev", "lint/Dockerfile", "lint/action.yml"]
+    others = [
+        "tests/load/Dockerfile",
+        "services/api/Dockerfile.dev",
+        "lint/Dockerfile",
+        "lint/action.yml",
+        "lib/dockerfile.py",
+    ]
 
     assert set(rows(tmp_path, dict.fromkeys([API, WEB, *others], ""))) == {"acme/shop:api", "acme/shop:web"}
 
@@ -183,3 +189,11 @@ def test_a_missing_workflow_or_registry_removes_no_row_and_adds_no_pass(tmp_path
         assert set(after) == set(before), change.__name__
         for name, marks in after.items():
             assert all(new != "✓" or old == "✓" for old, new in zip(before[name], marks, strict=True)), change.__name__
+
+
+@pytest.mark.parametrize("image", ["ghcr.io/acme/orders", "${{ vars.IMAGE }}"])
+def test_a_build_shows_which_dockerfile_belongs_to_its_image(tmp_path, image):
+    workflow = build("api", context=f"., file: {API}").replace("ghcr.io/acme/api", image)
+    files = {API: "FROM scratch\n", "ops/proxy/Dockerfile": "FROM scratch\n", WORKFLOW: workflow}
+
+    assert [row.folder for row in audit(write_shop(tmp_path, files)).readiness.services] == ["services/api"]
