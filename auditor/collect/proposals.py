@@ -22,7 +22,7 @@ from typing import Literal, NamedTuple, get_args
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.production.rules import RULES
+from auditor.analysis.production.rules import RULES, describe_reason
 from auditor.analysis.scope.declared import remove_variants
 from auditor.analysis.scope.entry_lines import escape_name, escape_repository
 from auditor.analysis.scope.recorded_systems import APP_SUFFIX
@@ -389,8 +389,8 @@ def _explain_basis(job: Job, basis: CandidateBasis, reason: ProductionReason | N
         return f"`{reason.word}` in the {reason.found_in}"
     if basis == "named" and not reason and job.environment:
         return f"it uses the environment `{job.environment}`"
-    if reason and reason.rule in RULES:
-        return RULES[reason.rule].describe(reason.word or "")
+    if reason:
+        return describe_reason(reason)
     if basis == "open question":
         return RULES["unknown-step"].reason
     return "it starts a deployment" if job.dispatches else "it publishes a package or a release image"

@@ -10,14 +10,12 @@ from auditor.analysis.production.changes import PAGES_TOOLS, Change, is_deployme
 from auditor.analysis.production.conflicts import has_production_job_name, is_unexplained
 from auditor.analysis.production.options import MAY_BE_PRODUCTION
 from auditor.analysis.production.other_stages import (
-    has_early_branches,
     has_only_channels,
     has_only_side_branches,
     is_side_job,
-    publishes_documentation,
 )
 from auditor.analysis.production.signs import JobSigns, Word
-from auditor.analysis.scope.declared import list_targets, list_telling_namespaces, matches_any
+from auditor.analysis.scope.declared import list_targets, list_telling_namespaces
 from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
 from auditor.analysis.vocabulary.purposes import names_backup
 from auditor.analysis.vocabulary.stages import (
@@ -27,9 +25,7 @@ from auditor.analysis.vocabulary.stages import (
     production_counterparts,
 )
 from auditor.model.configuration import Production
-from auditor.model.ids import remove_label
 
-_FOR_SERVICES = frozenset({"docker", "helm", "kamal", "kubectl", "ssh"})
 _ENVIRONMENT_OPTIONS = frozenset({"--env", "--environment", "--stage"})
 _NAME_OPTIONS = frozenset({"--app", "--function-name", "-a"})
 _PRERELEASES = frozenset({"next", "nightly", "unstable"})
@@ -79,11 +75,11 @@ class Repository:
         return not self.is_complete or any(is_deployment(each.touch, each.job) for each in named)
 
     @cached_property
-    def has_application(self) -> bool:
-        """Whether a job for releases deploys something other than documentation, and names no stage."""
+    def application_jobs(self) -> set[str]:
+        """The jobs for releases that deploy something other than documentation, and name no stage."""
         unnamed = (each for each in self._select_deployments({"unnamed"}) if each.touch.tool not in PAGES_TOOLS)
         jobs = (each.job for each in unnamed if each.touch.verb == "deploy")
-        return any(job.is_releasing and not is_side_job(job) for job in jobs)
+        return {job.identity for job in jobs if job.is_releasing and not is_side_job(job)}
 
     @cached_property
     def credentials(self) -> set[str]:
@@ -101,21 +97,6 @@ class Repository:
         """The other repositories to which jobs commit for another stage."""
         others = (each for each in self._select({"no", "other"}) if each.job.named_stages == {"other"})
         return {commit.repository for each in others for commit in each.touch.commits} - {""}
-
-    @cached_property
-    def stage_pipelines(self) -> set[str]:
-        """The pipelines that deploy to another stage."""
-        return {each.job.pipeline for each in self._select_deployments({"assumed_no", "no", "other"})}
-
-    @cached_property
-    def runs(self) -> set[tuple[str, str]]:
-        """The pipeline and condition of each job with a deployment whose names indicate production."""
-        return {(each.job.pipeline, each.job.condition) for each in self._select_deployments({"named", "production"})}
-
-    @cached_property
-    def tools(self) -> set[str]:
-        """The tools of these deployments."""
-        return {each.touch.tool for each in self._select_deployments({"named", "production"})}
 
     @cached_property
     def gated_tools(self) -> set[str]:
@@ -154,28 +135,18 @@ class Repository:
         return {name for each in self.named for name in each.job.context.earlier_jobs}
 
     @cached_property
-    def releases(self) -> set[tuple[str, str]]:
-        """The pipeline file and tool of each deployment that may be production and runs for tags or releases."""
-        possible = self._select_deployments({"named", "production", "unnamed"})
-        return {_identify_tool(each) for each in possible if not {"release", "tag"}.isdisjoint(each.job.causes)}
-
-    @cached_property
     def job_tools(self) -> set[tuple[str, str]]:
         """The job and tool of each known or assumed change of production."""
         return {(each.job.identity, each.touch.tool) for each in (*self.named, *self.assumed)}
 
 
-def starts_production_job(change: Change, repository: Repository) -> bool:
-    """Return whether a change pushes a branch that starts a production job, whose approval counts."""
-    commands = (effect.command for effect in change.job.actions.unknown_effects if effect.at == change.touch.at)
-    branch = next((text.removeprefix(BRANCH_PUSH) for text in commands if text.startswith(BRANCH_PUSH)), None)
-    deployments = (each for each in repository.named if each.touch.verb == "deploy" and each.touch.tool != "git")
-    return branch is not None and any(branch in _list_pushed_branches(each.job) for each in deployments)
-
-
 def precedes_production(change: Change, repository: Repository) -> bool:
-    """Return whether a job deploys to another environment before production, and only its pipeline names production."""
+    """Return whether a job pushes a branch that starts a production job, or deploys to another environment before
+    production while only its pipeline names production."""
     touch, job = change.touch, change.job
+    if touch.tool == "git" and not touch.commits:
+        pushes = {BRANCH_PUSH + name for name in repository.branches}
+        return any(effect.command in pushes for effect in job.actions.unknown_effects if effect.at == touch.at)
     if not (job.context.environment and touch.tool in repository.gated_tools and job.identity in repository.preceding):
         return False
     if any(map(names_production, list_targets(touch))) or MAY_BE_PRODUCTION.search(job.context.environment):
@@ -190,7 +161,7 @@ def copies_production(change: Change, repository: Repository) -> bool:
 
 def deploys_main_site(change: Change, repository: Repository) -> bool:
     """Return whether a change deploys the main site of a project, and no production job is known to have another one."""
-    site, has_production = change.clues.main_site, repository.has_named or repository.has_application
+    site, has_production = change.clues.main_site, repository.has_named or repository.application_jobs
     return not has_production or any(each.clues.main_site == site for each in repository.named)
 
 
@@ -201,33 +172,19 @@ def _may_be_other_stage(change: Change, repository: Repository) -> bool:
     return not (change.job.is_for_feature_branches and find_application(change) in repository.applications)
 
 
-def is_for_channel(change: Change, repository: Repository) -> bool:
-    """Return whether branches such as `beta` start a deployment, and releases start another with the same tool."""
-    is_channel = _may_be_other_stage(change, repository) and has_only_channels(change.job)
-    return is_channel and _identify_tool(change) in repository.releases
-
-
-def has_side_purpose(change: Change, repository: Repository) -> bool:
-    """Return whether a job deploys documentation, tests or an early stage, and another job deploys the application."""
-    touch, job = change.touch, change.job
+def may_be_side_job(change: Change, repository: Repository) -> bool:
+    """Return whether the names or triggers of a job suggest a side purpose, and another job deploys the application."""
+    job = change.job
     if not _may_be_other_stage(change, repository):
         return False
-    if repository.has_named:
-        return is_side_job(job) or (touch.tool in PAGES_TOOLS and job.follows_documentation)
-    is_site = publishes_documentation(job) and not (touch.images or touch.builds_image or touch.tool in _FOR_SERVICES)
-    return (is_site or has_early_branches(job)) and repository.has_application
-
-
-def deploys_other_branch(change: Change, repository: Repository) -> bool:
-    """Return whether a job deploys another branch than production, or is in a workflow that nothing calls. If a job for a
-    side branch has a production credential, `credentials.scoped` reports it."""
-    touch, job, branches = change.touch, change.job, _list_pushed_branches(change.job)
-    if not (_may_be_other_stage(change, repository) and repository.has_named):
-        return False
-    if not repository.credentials.isdisjoint(list_credentials(touch, job)):
-        return has_only_side_branches(job) and not job.has_gate
-    is_twin = touch.tool in repository.tools and bool(branches and repository.branches)
-    return (is_twin and branches.isdisjoint(repository.branches)) or set(job.causes) == {"call"}
+    if not repository.has_named:
+        return (is_side_job(job) or has_only_channels(job)) and bool(repository.application_jobs - {job.identity})
+    if is_side_job(job) or set(job.causes) == {"call"}:
+        return True
+    if not job.has_gate:
+        return has_only_side_branches(job) or has_only_channels(job)
+    branches = _list_pushed_branches(job)
+    return bool(branches and repository.branches) and branches.isdisjoint(repository.branches)
 
 
 def deploys_each_push(change: Change, repository: Repository) -> bool:
@@ -244,15 +201,6 @@ def is_last_commit(change: Change, repository: Repository) -> bool:
     touch, is_last = change.touch, change.job.is_releasing and not repository.has_named
     is_shared = any(commit.repository in repository.stage_repositories for commit in touch.commits[:1])
     return is_last and is_shared and not touch.environment
-
-
-def commits_after_approval(change: Change, repository: Repository) -> bool:
-    """Return whether a job commits an image after a job with a production environment."""
-    earlier = change.job.context.earlier_jobs if change.touch.commits and change.touch.images else ()
-    names = [job.context.environment for job in repository.jobs if job.identity in earlier] if earlier else []
-    if "production.environments" in change.scope.places:
-        return any(name and matches_any(change.scope.production.environments, name) for name in names)
-    return any(map(names_production, names))
 
 
 def has_unnamed_target(change: Change) -> bool:
@@ -288,36 +236,11 @@ def find_shared_credential(change: Change, repository: Repository) -> Word | boo
     return bool(shared) and Word(min(shared), "credentials")
 
 
-def is_other_component(change: Change, repository: Repository) -> bool:
-    """Return whether a change without a literal target belongs to the release of a production job. Staging uses the same
-    tool, and runs before production or for more frequent events."""
-    touch, job = change.touch, change.job
-    has_target = job.context.environment or any("$" not in name for name in list_targets(touch))
-    if touch.commits or has_target or touch.tool in PAGES_TOOLS or job.pipeline in repository.stage_pipelines:
-        return False
-    is_before = not repository.preceding.isdisjoint({job.identity, job.identity.rpartition(" (")[0]})
-    is_together = _has_same_push(change, repository) or (job.pipeline, job.condition) in repository.runs
-    has_tests = any(check.of == "tests" and check.at.line >= touch.at.line for check in job.actions.checks)
-    if touch.verb != "deploy" and (has_tests or job.is_for_other_work):
-        return False
-    if repository.tools and touch.tool not in repository.tools:
-        return touch.verb == "deploy" or is_together or is_before
-    is_rarer = job.is_for_final_releases and not repository.has_only_releases
-    return (is_together or is_rarer) and not is_before
-
-
 def is_only_deployment(change: Change, repository: Repository) -> bool:
     """Return whether no job names production, and the scope does not list other namespaces than that of a change."""
     namespaces = list_telling_namespaces(change.scope)
     has_namespaces = bool(change.touch.namespace and namespaces) and namespaces != Production().namespaces
     return not repository.has_named and (change.is_in_scope or not has_namespaces)
-
-
-def shares_assumption(change: Change, repository: Repository) -> bool:
-    """Return whether a deployment has no literal target, and its job is assumed to change production."""
-    touch = change.touch
-    is_open = touch.verb == "deploy" and not touch.commits and all("$" in name for name in list_targets(touch))
-    return is_open and any(each.job is change.job for each in repository.assumed)
 
 
 def repeats_tool(change: Change, repository: Repository) -> bool:
@@ -352,10 +275,6 @@ def find_application(change: Change) -> str:
     values = (value for option, value in pairwise(change.clues.arguments) if option in _NAME_OPTIONS)
     name = touch.name or (next(values, "") if touch.verb == "deploy" and touch.tool != "rsync" else "")
     return "" if "$" in name else name
-
-
-def _identify_tool(change: Change) -> tuple[str, str]:
-    return remove_label(change.job.pipeline), change.touch.tool
 
 
 def _ends_assumptions(change: Change) -> bool:

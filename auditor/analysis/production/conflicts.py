@@ -10,11 +10,12 @@ from auditor.analysis.production.changes import (
     list_credentials,
 )
 from auditor.analysis.production.classification import NAME, deletes_images, is_other_work
-from auditor.analysis.production.other_stages import is_preview
+from auditor.analysis.production.other_stages import is_named_for_side_work, is_preview
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.scope.declared import list_targets
 from auditor.analysis.tools.loading import is_deployment_tool
 from auditor.analysis.vocabulary.purposes import (
+    names_documentation_site,
     stages_of_arguments,
     stages_of_name,
     stages_of_title,
@@ -24,6 +25,7 @@ from auditor.model.facts.actions import Touch
 from auditor.readers.text.references import mask_references
 
 _REGISTRIES = frozenset({"acr", "artifacts", "codeartifact", "ecr", "ecr-public", "registry"})
+_CACHE_PURGES = frozenset({"create-invalidation", "invalidate-cdn-cache", "purge"})
 _UPLOADS_INSTALLER = re.compile(
     r"(?i)\b(?:gsutil|s3|storage) cp (?:(?!://| -).){0,300}"
     r"(?:\.(?:aab|apk|appimage|dmg|ipa|msix?|pkg|vsix)|(?:installer|setup)[^/]{0,80}\.(?:exe|run)) (?:\$|gs://|s3://)"
@@ -77,12 +79,13 @@ def is_unexplained(change: Change) -> bool:
     return (is_restart or is_release) and bool(list_credentials(touch, job))
 
 
-def purges_shared_cdn(change: Change) -> bool:
-    """Return whether a job for another stage clears the cache of a CDN, which stages can share."""
-    words = set(change.clues.arguments[:5])
-    is_cdn = not words.isdisjoint({"afd", "cdn", "cloudfront", "url-maps"})
-    is_purge = not words.isdisjoint({"create-invalidation", "invalidate-cdn-cache", "purge"})
-    return is_cdn and is_purge and change.job.named_stages == {"other"} and not change.job.has_gate
+def has_side_name(change: Change) -> bool:
+    """Return whether a job for another stage or for documentation deploys a main site, or changes what it can share with
+    production: the cache of a CDN, or a place for documentation."""
+    job, words = change.job, change.clues.arguments[:5]
+    is_shared = any(word in _CACHE_PURGES or any(map(names_documentation_site, word.split("/"))) for word in words)
+    is_change = change.sign == "production" and change.touch.verb == "change" and not job.has_gate
+    return change.is_side_site or (is_change and is_shared and is_named_for_side_work(job))
 
 
 def has_production_arguments(change: Change) -> bool:

@@ -27,7 +27,8 @@ def count_listed_jobs(jobs: Sequence[JobSigns], matches: list[Match], entry: Ser
     for pattern in entry.jobs:
         listed = {job.identity: job for job in jobs if lists_job(pattern, job.identity)}
         own = [each for each in matches if each.change.job.identity in listed and each.change.touch.verb != "observe"]
-        changes = [each.change for each in own if each.rule.result not in _NO_DOUBT]
+        # An unlikely change in a called workflow, such as that of its documentation, remains a question.
+        changes = [each.change for each in own if not (each.rule.result in _NO_DOUBT or each.rule.is_unlikely)]
         silent = [job for job in listed.values() if job.has_open_steps]
         if not (changes or silent or any(_starts_workflow(job) or _is_unreadable(job) for job in listed.values())):
             changes = [each.change for each in own]

@@ -47,7 +47,7 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
         is_copy = selection.is_environment and 2 * len(siblings.intersection(selection.offered)) > len(
             selection.offered
         )
-        selection.omits_production = is_copy and not any(map(is_production, selection.offered))
+        omits_production = is_copy and not any(map(is_production, selection.offered))
         own = {name.lower() for touch in job.actions.touches for name in _list_changed(touch)}
         is_production_job = job.named_stages == {"production"} or not own.isdisjoint(targets)
         is_settled = job.declaration(scope) or (is_production_job and not any(map(is_production, selection.offered)))
@@ -56,7 +56,7 @@ def mark_other_options(changes: Sequence[Change], scope: Scope) -> list[Assumed]
             for option in selection.secrets
             if not (is_production(option) or is_settled)
             if names_other_environment(option)
-            or ((is_apart or selection.omits_production or option in siblings) and not MAY_BE_PRODUCTION.search(option))
+            or ((is_apart or omits_production or option in siblings) and not MAY_BE_PRODUCTION.search(option))
         )
         assumed = sorted(option for option in selection.others if not names_other_environment(option))
         if assumed and not selection.is_elsewhere:
@@ -95,11 +95,7 @@ def is_other_option(change: Change) -> bool:
     return not selection.others.isdisjoint(targets) and not any(map(names_production, targets))
 
 
-def has_only_other_options(change: Change, *, is_certain: bool) -> bool:
-    """Return whether only options for other environments start an unnamed deployment. `is_certain`: their names show
-    this, or another job offers production in addition."""
+def has_only_other_options(change: Change) -> bool:
+    """Return whether only options for other environments start an unnamed deployment."""
     selection = change.job.selection
-    if selection is None or change.sign != "unnamed" or not selection.is_elsewhere:
-        return False
-    are_named = all(names_other_environment(name) or name in {"alpha", "beta"} for name in selection.secrets)
-    return not is_certain or are_named or selection.omits_production
+    return selection is not None and change.sign == "unnamed" and selection.is_elsewhere

@@ -27,7 +27,6 @@ from auditor.analysis.vocabulary.stages import (
 )
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Touch
-from auditor.model.ids import remove_label
 from auditor.model.place import At
 
 _EARLY_STAGE = re.compile(r"(?i)(?<![a-z])(?<!from[ _-])(?:alpha|beta|unstable)$")
@@ -117,6 +116,11 @@ def publishes_documentation(job: JobSigns) -> bool:
     return not job.named_stages and any(map(names_documentation_site, job.all_names))
 
 
+def is_named_for_side_work(job: JobSigns) -> bool:
+    """Return whether a job or its pipeline is named after another stage or after documentation."""
+    return job.named_stages == {"other"} or publishes_documentation(job)
+
+
 def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -> set[tuple[str, At]]:
     """Remove what suggests production from the changes of jobs that are named after another purpose. A setting such as
     `PROD_CLIENT_ID` gives no access, and each project of a host has a main site, also the one for staging. Return
@@ -124,30 +128,24 @@ def remove_weak_signs(jobs: Sequence[JobSigns], *, has_declared_targets: bool) -
     jobs = [job for job in jobs if job.actions.touches]
     for job in jobs:
         job.actions.touches[:] = [_apply_site_stage(touch, job) for touch in job.actions.touches]
-    side_jobs = [job for job in jobs if job.named_stages == {"other"} or publishes_documentation(job)]
-    side_ids = {job.identity for job in side_jobs}
-    sites: dict[tuple[str, frozenset[str]], set[str]] = {}
-    for job in jobs if side_jobs else ():
-        for touch in () if job.identity in side_ids else job.actions.touches:
-            if touch.verb == "deploy" and not job.is_elsewhere(touch.at, touch.environment):
-                sites.setdefault(_describe_site(touch, job), set()).add(_find_project(touch, job))
+    side_jobs = list(filter(is_named_for_side_work, jobs))
+    sites = {
+        _describe_site(touch, job)
+        for job in (jobs if side_jobs else ())
+        for touch in (() if is_named_for_side_work(job) else job.actions.touches)
+        if touch.verb == "deploy" and not job.is_elsewhere(touch.at, touch.environment)
+    }
     side_sites = set()
     for job in side_jobs:
         touches = job.actions.touches
         for index, touch in enumerate(touches):
             if touch.credential and is_public_name(touch.credential) and job.is_elsewhere(touch.at):
                 touches[index] = replace(touch, credential="")
-            if _is_main_site(touch, job) and _is_only_job_of_production_pipeline(job, jobs):
-                continue
-            own = _find_project(touch, job)
-            if (
-                (_is_main_site(touch, job) or (_is_main_slot(touch, job) and not has_declared_targets))
-                and sites
-                and all(own and name and own != name for name in sites.get(_describe_site(touch, job), ()))
-            ):
+            is_main = _is_main_site(touch, job) or (_is_main_slot(touch, job) and not has_declared_targets)
+            if is_main and sites and _describe_site(touch, job) not in sites:
                 touches[index] = replace(touches[index], environment="")
                 side_sites.add((job.identity, touch.at))
-            elif sites and (_has_own_project(touch, job) or _uploads_documentation(touch, job)):
+            elif sites and _has_own_project(touch, job):
                 side_sites.add((job.identity, touch.at))
     return side_sites
 
@@ -221,15 +219,6 @@ def _is_main_site(touch: Touch, job: JobSigns) -> bool:
     return not (job.context.environment or job.choices or _names_production(touch, job))
 
 
-def _is_only_job_of_production_pipeline(job: JobSigns, jobs: Sequence[JobSigns]) -> bool:
-    """Return whether the pipeline of a job is named after production, and no other job explains this name."""
-    stages = {stage for name in job.unexplained_pipeline_names for stage in stages_of_title(name)}
-    if stages != {"production"} or job.is_called_for_other_stage:
-        return False
-    workflow = remove_label(job.pipeline)
-    return all(other.plain_id == job.plain_id for other in jobs if remove_label(other.pipeline) == workflow)
-
-
 def _apply_site_stage(touch: Touch, job: JobSigns) -> Touch:
     """Return a deployment with the stage that the name of its site shows. `--prod` only selects a slot of this site."""
     if touch.tool not in {"netlify", "vercel"} or not _is_main_site(touch, job) or "production" in job.named_stages:
@@ -248,32 +237,11 @@ def _find_site(words: list[str]) -> str:
     return next((found[1] or found[2] or "" for found in map(_SITE.fullmatch, reversed(options)) if found), "")
 
 
-def _find_project(touch: Touch, job: JobSigns) -> str:
-    """Return the only literal project of a deployment to Cloudflare Pages, or "". Other hosts accept names and IDs."""
-    variants = job.clues(touch.at).variants if touch.tool == "wrangler" else []
-    names = {_find_site([word.replace("${{", "$") for word in words]) for words in variants if "pages" in words}
-    return names.pop() if len(names) == 1 else ""
-
-
 def _is_main_slot(touch: Touch, job: JobSigns) -> bool:
     """Return whether a job deploys an app for another stage to Azure. The workflows that Azure generates name their
     environment after the slot, which is `Production` in each app."""
     is_staging_app = any(map(ends_with_other_environment, job.clues(touch.at).arguments[:1]))
     return touch.tool == "az" and touch.environment == "Production" and is_staging_app
-
-
-def _uploads_documentation(touch: Touch, job: JobSigns) -> bool:
-    """Return whether a change fills a bucket or clears a cache, in a job that uses only buckets for documentation."""
-    words = job.clues(touch.at).arguments
-    if job.has_gate or touch.verb != "change" or not publishes_documentation(job):
-        return False
-    buckets = [name for each in job.actions.touches for name in _list_buckets(job.clues(each.at).arguments)]
-    is_upload = bool(_list_buckets(words)) or "create-invalidation" in words
-    return is_upload and bool(buckets) and all(map(names_documentation_site, buckets))
-
-
-def _list_buckets(words: list[str]) -> list[str]:
-    return [word.split("/")[2] for word in words if word.startswith(("gs://", "s3://"))]
 
 
 def _has_own_project(touch: Touch, job: JobSigns) -> bool:
@@ -293,6 +261,8 @@ def _names_production(touch: Touch, job: JobSigns) -> bool:
     )
 
 
-def _describe_site(touch: Touch, job: JobSigns) -> tuple[str, frozenset[str]]:
+def _describe_site(touch: Touch, job: JobSigns) -> tuple[str, ...]:
     """Return what distinguishes the projects of a host: the name, and the secrets that contain its ID or key."""
-    return touch.name, frozenset(job.clues(touch.at).credentials - {"GITHUB_TOKEN"})
+    clues = job.clues(touch.at)
+    arguments = clues.arguments if touch.tool == "wrangler" else []  # Cloudflare Pages names its project only there
+    return touch.name, *arguments, *sorted(clues.credentials - {"GITHUB_TOKEN"})

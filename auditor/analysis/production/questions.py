@@ -308,8 +308,19 @@ def is_one_question(change: Change, repository: Repository) -> bool:
     is_likely = bool(touch.images and job.is_releasing) or job.find_stage(touch.at) == "production"
     if touch.namespace is None and is_likely:  # only an unknown value separates it from a production deployment
         return False
+    if _may_deploy_component(change, repository):
+        return False
     is_cleanup = touch.verb == "change" and not job.runs_for_pushes and any(map(names_cleanup, job.names))
     return repository.is_complete and (repository.has_named or bool(repository.assumed) or is_cleanup)
+
+
+def _may_deploy_component(change: Change, repository: Repository) -> bool:
+    """Return whether a release deploys, and no target separates it from production. It can deploy a part of the same
+    service, so the results of the other jobs must not be the only ones."""
+    touch, job = change.touch, change.job
+    if change.sign != "unnamed" or touch.verb != "deploy" or touch.tool in PAGES_TOOLS or not job.is_releasing:
+        return False
+    return job.context.environment in repository.counterparts or all("$" in name for name in list_targets(touch))
 
 
 def _commits_manifests(job: JobSigns) -> bool:

@@ -34,12 +34,10 @@ from auditor.analysis.production import classification, conflicts, options, same
 from auditor.analysis.production import comparison as compare
 from auditor.analysis.production.changes import Change, Result, Sign, has_declared_targets, has_production_credential
 from auditor.analysis.production.comparison import Repository
-from auditor.analysis.production.questions import is_one_question
 from auditor.analysis.production.signs import JobSigns, Word
 from auditor.analysis.scope.declared import list_targets, matches_any
-from auditor.analysis.vocabulary.purposes import stages_of_arguments
-from auditor.analysis.vocabulary.stages import is_platform_namespace, resembles_production
-from auditor.model.facts.actions import PULLED_IMAGE, SAME_COMMAND, UNLISTED_JOB
+from auditor.analysis.vocabulary.stages import resembles_production
+from auditor.model.facts.actions import PULLED_IMAGE, SAME_COMMAND, UNLISTED_JOB, ProductionReason
 
 
 class Rule(NamedTuple):
@@ -164,11 +162,6 @@ def _find_other_stage_name(change: Change) -> Word:
     return change.job.find_named_word("other")
 
 
-def _get_environment_word(change: Change) -> Word:
-    """Return the name of the environment of the job."""
-    return Word(change.job.context.environment, "environment", change.job.locations.get("environment"))
-
-
 # Conditions of part 1
 
 
@@ -214,15 +207,15 @@ def _is_undeclared_main_site(change: Change) -> bool:
     return bool(change.clues.main_site) and not change.declaration
 
 
+def _has_unclear_purpose(change: Change, repository: Repository) -> bool:
+    """Return whether a deployment is probably not production, although no target names another stage."""
+    if change.sign == "other":
+        return _is_undeclared_main_site(change)
+    return compare.may_be_side_job(change, repository)
+
+
 def _can_select_production(change: Change, repository: Repository) -> bool:
     return compare.has_unnamed_target(change) and compare.can_select_production(change, repository)
-
-
-def _has_staging_counterpart(change: Change, repository: Repository) -> bool:
-    job = change.job
-    return (
-        compare.has_unnamed_target(change) and job.context.environment in repository.counterparts and job.is_releasing
-    )
 
 
 def _is_behind_gate(change: Change, repository: Repository) -> bool:
@@ -234,18 +227,6 @@ def _find_shared_credential(change: Change, repository: Repository) -> Word | bo
     if not compare.may_release(change, repository):
         return False
     return compare.find_shared_credential(change, repository)
-
-
-def _releases_other_component(change: Change, repository: Repository) -> bool:
-    return compare.may_release(change, repository) and compare.is_other_component(change, repository)
-
-
-def _releases_with_production_arguments(change: Change, repository: Repository) -> bool:
-    """Return whether the arguments of a possible release to a cluster name only production, while no other deployment
-    is known to go there."""
-    if not compare.may_release(change, repository) or not change.touch.cluster or repository.has_named:
-        return False
-    return stages_of_arguments(change.clues.arguments) == {"production"}
 
 
 def _is_only_release(change: Change, repository: Repository) -> bool:
@@ -269,10 +250,6 @@ def _commits_without_stage(change: Change, _: Repository) -> bool:
     if not change.touch.commits or change.touch.namespace is None:
         return False
     return not classification.has_target_stage(change) and not classification.has_unlisted_target(change)
-
-
-def _changes_cluster_component(change: Change, repository: Repository) -> bool:
-    return is_platform_namespace(change.touch.namespace or "") and not is_one_question(change, repository)
 
 
 def _has_similar_target(change: Change, _: Repository) -> bool:
@@ -335,19 +312,12 @@ _DECLARATIONS_AND_CONFLICTS = (
     ),
     # Targets that only look like production.
     Rule(
-        name="side-site",
-        result="assumed_no",
-        reason="it deploys the main site of a separate project for staging or documentation",
-        condition=lambda change, _: change.is_side_site,
+        name="side-name-conflict",
+        result="question",
+        reason="its name indicates another stage or documentation, but the step may change production",
+        condition=lambda change, _: conflicts.has_side_name(change),
         find_word=_find_other_stage_name,
-    ),
-    Rule(
-        name="shared-cdn",
-        result="assumed_no",
-        reason="it is named after another stage, and only clears the cache of a CDN",
-        sign="production",
-        condition=lambda change, _: conflicts.purges_shared_cdn(change),
-        find_word=_find_other_stage_name,
+        is_unlikely=True,
     ),
     Rule(
         name="other-option",
@@ -357,16 +327,10 @@ _DECLARATIONS_AND_CONFLICTS = (
         find_word=_find_target,
     ),
     Rule(
-        name="other-choices",
-        result="assumed_no",
-        reason="it offers only other stages to choose from",
-        condition=lambda change, _: options.has_only_other_options(change, is_certain=True),
-    ),
-    Rule(
         name="unclear-choices",
         result="question",
-        reason="it offers only targets that the production jobs do not use",
-        condition=lambda change, _: options.has_only_other_options(change, is_certain=False),
+        reason="it offers only other stages, or targets that the production jobs do not use",
+        condition=lambda change, _: options.has_only_other_options(change),
         is_unlikely=True,
     ),
     # The steps of the job indicate another stage or no deployment, but another name contradicts them.
@@ -421,16 +385,9 @@ _DECLARATIONS_AND_CONFLICTS = (
 _NAMES_AND_ASSUMPTIONS = (
     # A name indicates production.
     Rule(
-        name="starts-production-job",
-        result="assumed_no",
-        reason="it only pushes a branch that starts a production job",
-        sign="production",
-        condition=compare.starts_production_job,
-    ),
-    Rule(
         name="before-production",
         result="question",
-        reason="only its pipeline names production, and a production job waits for it",
+        reason="a production job follows it, and only its pipeline or a pushed branch names production",
         sign="production",
         condition=compare.precedes_production,
         find_word=_get_nearest_word,
@@ -461,12 +418,11 @@ _NAMES_AND_ASSUMPTIONS = (
         ),
     ),
     Rule(
-        name="other-main-site",
-        result="assumed_no",
-        reason="it names another stage, and production jobs deploy another main site",
-        sign="other",
-        condition=lambda change, _: _is_undeclared_main_site(change),
-        find_word=_get_nearest_word,
+        name="unclear-purpose",
+        result="question",
+        reason="it may deploy only documentation, tests, a side branch or another stage, beside another deployment",
+        condition=_has_unclear_purpose,
+        is_unlikely=True,
     ),
     Rule(
         name="image-cleanup",
@@ -522,24 +478,6 @@ _NAMES_AND_ASSUMPTIONS = (
     ),
     # Deployments that are probably not production, compared with the other jobs.
     Rule(
-        name="release-channel",
-        result="assumed_no",
-        reason="it runs for branches such as `beta`, while another job deploys releases",
-        condition=compare.is_for_channel,
-    ),
-    Rule(
-        name="side-job",
-        result="assumed_no",
-        reason="it deploys documentation, tests or an early stage, beside another deployment",
-        condition=compare.has_side_purpose,
-    ),
-    Rule(
-        name="other-branch",
-        result="assumed_no",
-        reason="it deploys another branch than the production jobs, or nothing calls it",
-        condition=compare.deploys_other_branch,
-    ),
-    Rule(
         name="each-push",
         result="assumed_no",
         reason="it deploys each push to its own environment, while production gets only releases",
@@ -560,13 +498,6 @@ _NAMES_AND_ASSUMPTIONS = (
         condition=_can_select_production,
     ),
     Rule(
-        name="staging-counterpart",
-        result="assumed",
-        reason="`NAME` has a separate environment for staging or development",
-        condition=_has_staging_counterpart,
-        find_word=_get_environment_word,
-    ),
-    Rule(
         name="approval-gate",
         result="assumed",
         reason="it deploys behind an environment or approval gate that names no other stage",
@@ -580,41 +511,15 @@ _NAMES_AND_ASSUMPTIONS = (
         condition=_find_shared_credential,
     ),
     Rule(
-        name="other-component",
-        result="assumed",
-        reason="it deploys another component than the production jobs, and its pipeline names no other stage",
-        condition=_releases_other_component,
-    ),
-    Rule(
-        name="production-arguments",
-        result="assumed",
-        reason="its arguments name production, and no other job deploys there",
-        condition=_releases_with_production_arguments,
-    ),
-    Rule(
         name="only-deployment",
         result="assumed",
         reason="it deploys, and no job of the repository names production",
         condition=_is_only_release,
     ),
-    Rule(
-        name="commit-after-approval",
-        result="assumed",
-        reason="it commits an image after a job with a production environment",
-        sign="unnamed",
-        condition=compare.commits_after_approval,
-    ),
 )
 """Part 2: what names show, and what is assumed about deployments that name no stage."""
 
 _REMAINING = (
-    Rule(
-        name="same-job",
-        result="assumed",
-        reason="the step has no literal target, and another step of the job is assumed to deploy there",
-        sign="unnamed",
-        condition=compare.shares_assumption,
-    ),
     Rule(
         name="inferred-target",
         result="assumed",
@@ -629,19 +534,6 @@ _REMAINING = (
         sign="unclear",
         condition=_commits_without_stage,
         is_unlikely=True,
-    ),
-    Rule(
-        name="same-tool",
-        result="no",
-        reason="the step deploys nothing, and the job already changes production with the same tool",
-        condition=compare.repeats_tool,
-    ),
-    Rule(
-        name="cluster-component",
-        result="no",
-        reason="it changes the namespace of a cluster component, such as `cert-manager`",
-        condition=_changes_cluster_component,
-        find_word=_find_target,
     ),
     Rule(
         name="unknown-namespace",
@@ -761,3 +653,9 @@ PARTS = (_DECLARATIONS_AND_CONFLICTS, _NAMES_AND_ASSUMPTIONS, _REMAINING)
 """The rows that `apply_rules` tries, in their order."""
 RULES = {rule.name: rule for rule in chain(*PARTS, UNLISTED, _OTHER_EVIDENCE)}
 """All rows by their names."""
+
+
+def describe_reason(reason: ProductionReason) -> str:
+    """Return the condition of a stored row in words. Evidence of another version can name a row that the table lacks."""
+    rule = RULES.get(reason.rule)
+    return rule.describe(reason.word or "") if rule else "another version of `auditor` has decided this"

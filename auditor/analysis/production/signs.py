@@ -13,7 +13,6 @@ from auditor.analysis.vocabulary.purposes import (
     names_cleanup,
     names_deployment,
     names_documentation,
-    names_manual,
     names_other_work,
     stages_of_arguments,
     stages_of_name,
@@ -78,8 +77,6 @@ class Selection(Struct):
     """Whether the name of the choice shows that its options are environments."""
     others: frozenset[str] = frozenset()
     """Set by `decide`: the options that are not production."""
-    omits_production: bool = False
-    """Set by `decide`: whether another job offers mostly the same options, and production in addition."""
 
     @property
     def is_elsewhere(self) -> bool:
@@ -119,8 +116,6 @@ class JobSigns(Struct, kw_only=True):
     """The default branch, if it is the only branch whose pushes start the job."""
     is_for_feature_branches: bool = False
     """Whether pushes to arbitrary branches start the job, but those to the default branch do not."""
-    is_for_final_releases: bool = False
-    """Whether only releases, version tags without a suffix, and people start the job."""
     runs_for_pushes: bool = False
     """Whether a push starts the job. The values of a pull request are then empty."""
     removes_previews: bool = False
@@ -132,8 +127,6 @@ class JobSigns(Struct, kw_only=True):
     selection: Selection | None = None
     environment_stage: Stage | None = None
     """The kind of its environment, if the steps that set the variables for this environment name it."""
-    condition: str = ""
-    """The text of its `if`."""
     has_gate: bool = False
     """Whether the job has an environment of GitHub, or waits for an approval gate."""
     has_deploying_neighbor: bool = False
@@ -248,12 +241,6 @@ class JobSigns(Struct, kw_only=True):
     def is_for_production_site(self) -> bool:
         """Whether the job or its pipeline is named after production, and neither after documentation."""
         return self.named_stages == {"production"} and not any(map(names_documentation, self.all_names))
-
-    @property
-    def follows_documentation(self) -> bool:
-        """Whether the commands of an earlier job indicate documentation."""
-        earlier = self.context.earlier_jobs.values()
-        return any(names_manual(text) for actions in earlier for text in _list_texts(actions))
 
     def clues(self, at: At) -> Clues:
         """Return what is known about the command or action at a location."""

@@ -31,7 +31,9 @@ def settle_changes(matches: list[Match], repository: Repository) -> tuple[list[M
             continue
         found, change.may_deploy = _find_row(change, repository), _may_deploy(match)
         if found.rule.result == "named":
-            is_guess = result == "assumed" or (result == "question" and change.sign == "unnamed")
+            is_guess = result == "assumed" or (
+                result == "question" and change.sign == "unnamed" and not match.rule.is_unlikely
+            )
             kept.append(found if is_guess or found.rule.name == SAME_COMMAND else match)
         elif change.declaration == "excluded":
             settled.append(Match(change, RULES["excluded-job"], Word()))

@@ -247,11 +247,6 @@ def names_backup(text: str) -> bool:
     return _MAINTENANCE.intersection(_words(text)) == {"backup"} and not names_deployment(text)
 
 
-def names_manual(text: str) -> bool:
-    """Return whether a command or title names documentation, and not only a report that any build can create."""
-    return not (_DOCUMENTATION - _OTHER_WORK).isdisjoint(_words(text))
-
-
 def is_sentence(argument: str) -> bool:
     """Return whether an argument is text for people, such as a message or a prompt. Its words show neither a purpose nor
     a stage. It starts like a sentence, or it has connecting words and no options or operators of a shell."""

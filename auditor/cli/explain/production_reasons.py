@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 
 from rich.text import Text
 
-from auditor.analysis.production.rules import RULES
+from auditor.analysis.production.rules import RULES, describe_reason
 from auditor.analysis.scope.declared import on_production
 from auditor.cli import terminal
 from auditor.cli.explain.delivery_reasons import describe_deliveries
@@ -111,11 +111,11 @@ def _select_first(reasons: list[ProductionReason]) -> list[ProductionReason]:
 
 def _describe(reason: ProductionReason, evidence: ProductionFacts) -> str:
     """Return the condition of a row, with the name of the row, the deciding word and its location."""
-    rule, word, uri = RULES.get(reason.rule), reason.word or "", evidence.uris.get(reason.at.source)
+    word, uri = reason.word or "", evidence.uris.get(reason.at.source)
     details = [f"row `{reason.rule}`"]
     details += [f"{f'`{word}` in' if word else 'by'} the {reason.found_in}"] if reason.found_in else []
     details += [f"{uri}:{reason.at.line}".removesuffix(":0")] if uri is not None else []
-    return f"{rule.describe(word) if rule else 'a later version has decided this'} ({', '.join(details)})."
+    return f"{describe_reason(reason)} ({', '.join(details)})."
 
 
 def _format(entries: Iterable[tuple[str, list[str]]]) -> list[Line]:

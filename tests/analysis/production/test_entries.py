@@ -202,3 +202,17 @@ def test_an_entry_applies_to_gocdnext(tmp_path):
         "apply": "question",
         "migrate": "listed-target",
     }
+
+
+def test_documentation_with_the_key_of_a_listed_job_is_a_question_until_it_is_excluded(tmp_path):
+    write(tmp_path, {"ship": SHIP, "docs": job(step("flyctl deploy --app manual", "FLY_API_TOKEN"))})
+    assert outcomes(collect(tmp_path, LISTED))["docs"] == "question"
+    assert outcomes(collect(tmp_path, LISTED, scope={"production": {"excluded_jobs": ["*/docs"]}}))["docs"] == "no"
+
+
+def test_documentation_in_a_listed_call_is_a_question(tmp_path):
+    jobs = {"ship": SHIP, "docs": job(step("flyctl deploy --app manual", "MANUAL_TOKEN"))}
+    write(tmp_path, jobs, {"workflow_call": {}}, "steps")
+    write(tmp_path, {"release": {"uses": "./.github/workflows/steps.yml", **INHERIT}})
+    found = outcomes(collect(tmp_path, ["main.yml/release"]))
+    assert (found["release/ship"], found["release/docs"]) == ("listed-job", "question")

@@ -87,11 +87,10 @@ def test_an_unknown_deployment_with_a_dockerfile_builds_an_image(tmp_path):
     assert results(tmp_path, "attestations.sbom_attested") == {"fail"}
 
 
-@pytest.mark.parametrize(("twin", "expected"), [("tools-staging", "assumed"), ("tools-test", "unknown")])
-def test_an_environment_with_a_staging_twin_is_production(tmp_path, twin, expected):
-    names = ("production", "tools", twin)
+def test_an_environment_with_a_staging_twin_is_a_question(tmp_path):
+    names = ("production", "tools", "tools-staging")
     write(tmp_path, {name: job(step("cf push", "CF_PASSWORD"), environment=name) for name in names})
-    assert statuses(tmp_path)["tools"] == expected
+    assert statuses(tmp_path)["tools"] == "unknown"
 
 
 @pytest.mark.parametrize(

@@ -11,10 +11,10 @@ from tests.analysis.tools.actions import action
 from tests.helpers.workflows import SERVER, job, statuses, step, write
 
 
-def test_a_test_on_the_production_server_is_not_production(tmp_path):
+def test_a_test_on_the_production_server_is_a_question(tmp_path):
     copy = step("rsync -a . app@shop.example:$FOLDER", "SSH_KEY", name="Deploy")
     write(tmp_path, {"integration-test": job(copy), "production": job(copy)})
-    assert statuses(tmp_path) == {"integration-test": "no", "production": "named"}
+    assert statuses(tmp_path) == {"integration-test": "unknown", "production": "named"}
 
 
 @pytest.mark.parametrize(("service", "expected"), [("$NAME", "no"), ("shop-prod", "named")])
@@ -84,8 +84,8 @@ def test_pull_requests_must_not_get_the_token_that_pushes_to_production(tmp_path
     assert by_job(tmp_path, "credentials.scoped")["test#PAT"] == "fail"
 
 
-@pytest.mark.parametrize(("branch", "expected"), [("release", "no"), ("main", "named")])
-def test_a_push_that_starts_the_production_job_is_no_deployment(tmp_path, branch, expected):
+@pytest.mark.parametrize(("branch", "expected"), [("release", "unknown"), ("main", "named")])
+def test_a_push_that_starts_the_production_job_is_a_question(tmp_path, branch, expected):
     write(tmp_path, {"ship": PRODUCTION}, on={"push": {"branches": [branch]}})
     write(
         tmp_path, {"promote-production": job(CHECKOUT, step("git push origin release", ""))}, "workflow_dispatch", "go"

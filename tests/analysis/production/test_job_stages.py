@@ -61,7 +61,7 @@ def test_the_only_job(tmp_path, only, on, expected):
     [
         (job(DEPLOY, name="Review app"), "workflow_dispatch", "no"),
         (job(DEPLOY, name="Shop app"), "workflow_dispatch", "assumed"),
-        (job(DEPLOY), {"push": {"branches-ignore": ["main"]}}, "no"),
+        (job(DEPLOY), {"push": {"branches-ignore": ["main"]}}, "unknown"),
         (job(DEPLOY), {"push": {"branches-ignore": ["wip"]}}, "assumed"),
         (job(DEPLOY, environment="blog"), MAIN, "assumed"),
         (job(DEPLOY, environment="blog"), "workflow_dispatch", "unknown"),
@@ -75,7 +75,7 @@ def test_the_only_job(tmp_path, only, on, expected):
         ),
         ({"uses": "acme/ci/.github/workflows/deploy.yml@v1"}, MAIN, "unknown"),
         ({"uses": "acme/ci/.github/workflows/lint.yml@v1"}, MAIN, "no"),
-        (job(DEPLOY, name="Build and deploy Storybook"), MAIN, "no"),
+        (job(DEPLOY, name="Build and deploy Storybook"), MAIN, "unknown"),
         (job(DEPLOY | {"name": "Deploy stage=blue"}), MAIN, "assumed"),
         (
             job(step("zork deploy ${{ inputs.env }}")),
@@ -143,16 +143,16 @@ def test_the_application_of_production_is_production_for_each_event(tmp_path, on
     assert found["shop"] == "assumed" != found["shop-next"]
 
 
-@pytest.mark.parametrize(("app", "is_production"), [("shop-staging", False), ("shop", True)])
-def test_the_production_slot_of_a_staging_app_is_not_production(tmp_path, app, is_production):
+@pytest.mark.parametrize(("app", "expected"), [("shop-staging", "unknown"), ("shop", "named")])
+def test_the_production_slot_of_a_staging_app_is_a_question(tmp_path, app, expected):
     write(tmp_path, {"ship": PRODUCTION})
     deploy = step("azure/webapps-deploy@v3", **{"with": {"app-name": app, "slot-name": "Production"}})
     write(tmp_path, {"other": job(deploy, environment="Production")}, file="staging")
-    assert (statuses(tmp_path)["other"] != "no") == is_production
+    assert statuses(tmp_path)["other"] == expected
 
 
-@pytest.mark.parametrize(("bucket", "expected"), [("shop-docs", "no"), ("shop", "named")])
-def test_documentation_about_production_is_not_production(tmp_path, bucket, expected):
+@pytest.mark.parametrize(("bucket", "expected"), [("shop-docs", "unknown"), ("shop", "named")])
+def test_documentation_about_production_is_a_question(tmp_path, bucket, expected):
     write(tmp_path, {"ship": PRODUCTION})
     write(tmp_path, {"docs": job(step(f"aws s3 sync out s3://{bucket}/production", "AWS_KEY"))}, file="extra")
     assert statuses(tmp_path)["docs"] == expected

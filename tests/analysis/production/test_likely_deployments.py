@@ -8,6 +8,7 @@ import pytest
 from auditor.model.configuration import Production, Scope
 from tests import auditing
 from tests.analysis.production.neighbors import MANUAL, PRODUCTION, call, unknown_controls
+from tests.analysis.readiness.teams import Team, find_row
 from tests.analysis.steps.effects.surrounding_steps import CHECKOUT, results
 from tests.helpers.workflows import DECLARED, SERVER, job, statuses, step, write
 
@@ -28,6 +29,14 @@ def test_a_possible_change_beside_a_deployment_is_one_question(tmp_path, work):
     assert unknown_controls(tmp_path, "extra.yml/other") - {"credentials.scoped"} == {"duties.production_gated"}
 
 
+def test_a_deployment_without_a_target_keeps_its_service_from_being_ready(tmp_path):
+    team = Team(tmp_path)
+    team.edit("auditor.yaml", "namespaces: [prod]", "branches: [main]")
+    worker = step("helm upgrade worker chart --set image.tag=latest", "WORKER_KUBECONFIG")
+    write(tmp_path / "my-org/shop", {"worker": job(worker)}, file="worker")
+    assert find_row(auditing.audit(tmp_path)).prerequisites["digests"].mark == "unknown"
+
+
 @pytest.mark.parametrize(
     ("app", "expected"),
     [("${{ secrets.STAGE_APP }}", "named"), ("acme-dev-shop", "assumed"), ("shop-stage", "unknown")],
@@ -35,13 +44,6 @@ def test_a_possible_change_beside_a_deployment_is_one_question(tmp_path, work):
 def test_the_name_of_a_workflow_outweighs_only_weak_signs(tmp_path, app, expected):
     write(tmp_path, {"go": job(step(f"zork deploy {app}"))}, file="deploy-prod")
     assert statuses(tmp_path) == {"go": expected}
-
-
-@pytest.mark.parametrize(("project", "expected"), [("${{ secrets.PROJECT }}", "assumed"), ("blue", "unknown")])
-def test_a_target_in_a_secret_does_not_separate_a_component(tmp_path, project, expected):
-    write(tmp_path, {"ship": PRODUCTION})
-    write(tmp_path, {"go": job(step(f"firebase deploy --project {project}", "FIREBASE_TOKEN"))}, file="functions")
-    assert statuses(tmp_path)["go"] == expected
 
 
 @pytest.mark.parametrize(

@@ -44,14 +44,14 @@ def test_github_passes_a_digest_to_another_workflow(tmp_path, sender):
     assert audit(tmp_path, DIGEST)[0]["deploy"] == "unknown"
 
 
-@pytest.mark.parametrize(("environment", "is_production"), [("production", False), ("live", True)])
-def test_declared_environments_replace_the_usual_names(tmp_path, environment, is_production):
+@pytest.mark.parametrize("environment", ["production", "live"])
+def test_declared_environments_replace_the_usual_names(tmp_path, environment):
     build = job(push(TAGGED), environment=environment)
     write(tmp_path, {"build": build})
     (tmp_path / "auditor.yaml").write_text("scope: {production: {environments: [live]}}")
     assert SIGNED not in auditing.controls_with(auditing.audit(tmp_path), "fail")
     write(tmp_path, {"build": build, "update": job(*COMMIT, needs="build")})
-    assert (statuses(tmp_path, DECLARED)["update"] == "assumed") == is_production
+    assert statuses(tmp_path, DECLARED)["update"] == "unknown"
 
 
 def test_a_domain_for_staging_is_not_the_name_of_its_owner(tmp_path):

@@ -354,7 +354,7 @@ def test_an_unknown_action_logs_in_for_later_steps(tmp_path):
 
 @pytest.mark.parametrize(
     ("command", "expected"),
-    [("flyctl deploy", "assumed"), ("kamal deploy -d staging", "no"), ("zork deploy", "assumed")],
+    [("flyctl deploy", "unknown"), ("kamal deploy -d staging", "no"), ("zork deploy", "unknown")],
 )
 def test_another_component_of_a_production_pipeline(tmp_path, command, expected):
     write(tmp_path, {"site": job(step("zork deploy --prod", "SITE_TOKEN")), "api": job(step(command))})
@@ -522,8 +522,8 @@ def site(secret: str) -> dict:
 @pytest.mark.parametrize(
     ("file", "secret", "expected"),
     [
-        ("staging", "OTHER_TOKEN", "no"),
-        ("storybook", "OTHER_TOKEN", "no"),
+        ("staging", "OTHER_TOKEN", "unknown"),
+        ("storybook", "OTHER_TOKEN", "unknown"),
         ("staging", "API_TOKEN", "scope"),
         ("admin", "OTHER_TOKEN", "scope"),
     ],
@@ -541,17 +541,19 @@ def test_the_only_site_is_production_whatever_its_name(tmp_path):
 
 @pytest.mark.parametrize(
     ("branch", "file", "expected"),
-    [("kim_*", "more", "no"), ("release/*", "more", "assumed"), ("main", "docs", "no"), ("main", "more", "assumed")],
+    [
+        ("kim_*", "more", "unknown"),
+        ("release/*", "more", "assumed"),
+        ("main", "docs", "unknown"),
+        ("main", "more", "assumed"),
+    ],
 )
 def test_a_side_job_with_the_key_of_production(tmp_path, branch, file, expected):
     write(tmp_path, {"web": job(step("flyctl deploy --app shop-prod"))})
     write(tmp_path, {"go": job(step("flyctl deploy"))}, {"push": {"branches": [branch]}}, file)
     assert statuses(tmp_path) == {"web": "named", "go": expected}
-    if expected == "no":
-        report = auditing.audit(tmp_path)
-        assert "credentials.scoped" in auditing.controls_with(report, "fail")
-        (line,) = [each.line for each in report.assumed if each.what.startswith("other stage")]
-        assert line == f"services: {{{tmp_path.name}: {{jobs: [main.yml/web, {file}.yml/go]}}}}"
+    if expected == "unknown":
+        assert "credentials.scoped" in auditing.controls_with(auditing.audit(tmp_path), "unknown")
 
 
 @pytest.mark.parametrize(("secret", "expected"), [("PROD_GOOGLE_CLIENT_ID", "no"), ("PROD_AWS_SECRET_KEY", "scope")])
@@ -780,11 +782,11 @@ def test_only_the_staging_variant_names_its_target(tmp_path, source):
     assert statuses(tmp_path)["go"] in {"assumed", "named"}
 
 
-@pytest.mark.parametrize(("on", "expected"), [(MAIN, "no"), ("workflow_dispatch", "unknown")])
-def test_a_twin_deploys_another_branch_with_its_own_key(tmp_path, on, expected):
+@pytest.mark.parametrize("on", [MAIN, "workflow_dispatch"])
+def test_a_twin_with_its_own_key_is_a_question(tmp_path, on):
     write(tmp_path, {"web": job(step("flyctl deploy --app shop-prod"))}, {"push": {"branches": ["live"]}}, "web")
     write(tmp_path, {"go": job(step("flyctl deploy", "OTHER_TOKEN"))}, on)
-    assert statuses(tmp_path) == {"web": "named", "go": expected}
+    assert statuses(tmp_path) == {"web": "named", "go": "unknown"}
 
 
 @pytest.mark.parametrize("program", ["docker compose", "docker-compose"])
@@ -830,16 +832,10 @@ def test_an_unread_call_with_all_secrets_can_release_beside_a_deployment(tmp_pat
     assert statuses(tmp_path)["build-and-release"] == "unknown"
 
 
-@pytest.mark.parametrize(
-    ("production", "file", "other"),
-    [
-        (site("API_TOKEN"), "storybook", site("OTHER_TOKEN")),
-    ],
-)
-def test_the_report_states_that_a_job_is_assumed_not_to_change_production(tmp_path, production, file, other):
-    write(tmp_path, {"deploy": production})
-    write(tmp_path, {"go": other}, file=file)
-    line = f"services: {{{tmp_path.name}: {{jobs: [main.yml/deploy, {file}.yml/go]}}}}"
+def test_the_report_states_that_a_job_is_assumed_not_to_change_production(tmp_path):
+    write(tmp_path, {"deploy": job(step("flyctl deploy"), environment="production")}, {"push": {"tags": ["v*"]}})
+    write(tmp_path, {"go": job(step("flyctl deploy", "OTHER_TOKEN"), environment="mars")}, file="mars")
+    line = f"services: {{{tmp_path.name}: {{jobs: [main.yml/deploy, mars.yml/go]}}}}"
     assert line in [each.line for each in auditing.audit(tmp_path).assumed]
 
 

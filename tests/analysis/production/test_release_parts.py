@@ -9,13 +9,13 @@ DEPLOY = step("flyctl deploy", "FLY_API_TOKEN")
 PUSH = step("docker build --push -t acme/api:latest .", "DOCKER_PASSWORD")
 
 
-@pytest.mark.parametrize("gate", [{}, {"environment": "production"}])
-def test_the_gate_of_one_job_keeps_the_findings_of_others(tmp_path, gate):
+@pytest.mark.parametrize(("gate", "status"), [({}, "fail"), ({"environment": "production"}, "unknown")])
+def test_the_gate_of_one_job_does_not_let_others_pass(tmp_path, gate, status):
     migrate = job(step("alembic upgrade head", "DATABASE_URL"))
     write(tmp_path, {"migrate": migrate, "web": job(DEPLOY, needs="migrate", **gate)})
     write(tmp_path, {"api": job(step("flyctl deploy -c api.toml"))}, file="api")
     found = results(tmp_path, "duties.production_gated")
-    assert [found[name].status for name in ("main.yml/migrate", "api.yml/api")] == ["fail", "fail"]
+    assert [found[name].status for name in ("main.yml/migrate", "api.yml/api")] == [status, status]
 
 
 def test_an_earlier_deployment_with_the_same_tool_can_be_staging(tmp_path):
@@ -41,7 +41,7 @@ def test_a_mutable_tag_that_no_job_deploys_is_a_question(tmp_path, name, needs, 
     assert statuses(tmp_path)[name] == status
 
 
-@pytest.mark.parametrize(("others", "status"), [({}, "assumed"), ({"web": job(DEPLOY)}, "no")])
+@pytest.mark.parametrize(("others", "status"), [({}, "assumed"), ({"web": job(DEPLOY)}, "unknown")])
 def test_documentation_is_production_only_without_an_application(tmp_path, others, status):
     write(tmp_path, {"storybook": job(step("wrangler deploy")), **others})
     assert statuses(tmp_path)["storybook"] == status

@@ -111,7 +111,7 @@ def test_an_unstable_deployment_is_production_only_without_another_one(tmp_path)
     write(tmp_path, {"go": job(step("flyctl deploy"))}, "workflow_dispatch", "deploy-unstable")
     assert statuses(tmp_path)["go"] == "assumed"
     write(tmp_path, {"web": job(FLY)})
-    assert statuses(tmp_path)["go"] == "no"
+    assert statuses(tmp_path)["go"] == "unknown"
 
 
 REJECT = {"if": "github.event_name == 'pull_request'", "run": "echo No\nexit 1"}

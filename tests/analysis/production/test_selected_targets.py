@@ -71,16 +71,16 @@ def test_only_the_secret_of_the_production_option_is_a_production_credential(tmp
 @pytest.mark.parametrize(
     ("release", "on", "options", "status"),
     [
-        ("public", {"push": {"tags": ["v*"]}}, ["ann", "bob"], "no"),
-        ("production", MAIN, ["ann", "bob"], "no"),
-        ("production", MAIN, ["ann", "bob", "eve"], "no"),
+        ("public", {"push": {"tags": ["v*"]}}, ["ann", "bob"], "unknown"),
+        ("production", MAIN, ["ann", "bob"], "unknown"),
+        ("production", MAIN, ["ann", "bob", "eve"], "unknown"),
         ("public", {"push": {"tags": ["v*"]}}, ["ann", "public"], "assumed"),
         ("public", {"push": {"tags": ["v*"]}}, ["ann", "all"], "assumed"),
         ("public", {"push": {"tags": ["v*"]}}, ["eu-west-1", "us"], "assumed"),
         ("edge", MAIN, ["ann", "bob"], "assumed"),  # each push can also go to staging
     ],
 )
-def test_a_choice_that_omits_the_production_target_is_not_production(tmp_path, release, on, options, status):
+def test_a_choice_that_omits_the_production_target_is_a_question(tmp_path, release, on, options, status):
     write(tmp_path, {"release": push_to(release)}, on)
     write(tmp_path, {"any": push_to("INPUT")}, choice(release, "ann", "bob"), "any")
     write(tmp_path, {"some": push_to("INPUT")}, choice(*options), "some")

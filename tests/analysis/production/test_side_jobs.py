@@ -62,7 +62,7 @@ def test_a_pull_request_with_a_side_question_does_not_pass(tmp_path):
         (job(step('curl -d "$KEY" https://prod.shop.example/v1/tokens', "KEY"), environment="production"), "scope"),
         (job(step('curl -d "$KEY" https://prod.shop.example/v1/tokens', "KEY")), "no"),
         (call("notify-slack-deployment-failed", "SLACK_BOT_TOKEN"), "no"),
-        (call("notify-and-deploy", "SLACK_BOT_TOKEN", "KUBECONFIG"), "assumed"),
+        (call("notify-and-deploy", "SLACK_BOT_TOKEN", "KUBECONFIG"), "unknown"),
         (call("deploy", hosting_environment="prod"), "named"),
         (call("deploy", hosting_environment="staging"), "no"),
     ],
@@ -139,11 +139,11 @@ def test_another_choice_than_production_is_one_question(tmp_path):
     assert statuses(tmp_path) == {"go (inner)": "unknown", "go (prd)": "named"}
 
 
-@pytest.mark.parametrize(("name", "is_production"), [("pre-prod", False), ("europe", True)])
-def test_the_main_site_of_another_environment(tmp_path, name, is_production):
+@pytest.mark.parametrize(("name", "expected"), [("pre-prod", "unknown"), ("europe", "named")])
+def test_the_main_site_of_another_environment(tmp_path, name, expected):
     deploy = step("vercel deploy --prod", "VERCEL_TOKEN")
     write(tmp_path, {"prod": job(deploy, environment="prod"), name: job(deploy, environment="blue")})
-    assert (statuses(tmp_path)[name] != "no") == is_production
+    assert statuses(tmp_path)[name] == expected
 
 
 @pytest.mark.parametrize(("own", "is_shared"), [("PROD_AWS_SECRET", False), ("PROD_MAIL_SECRET", True)])
@@ -261,11 +261,11 @@ def test_the_image_that_a_deployment_builds_is_no_other_purpose(tmp_path):
     assert "duties.only_production_pipeline_deploys" in auditing.controls_with(auditing.audit(tmp_path), "pass")
 
 
-@pytest.mark.parametrize(("keys", "expected"), [({}, "assumed"), ({"needs": "web"}, "unknown")])
-def test_an_environment_for_one_job_does_not_hide_a_parallel_deployment(tmp_path, keys, expected):
+@pytest.mark.parametrize("keys", [{}, {"needs": "web"}])
+def test_an_environment_for_one_job_does_not_hide_a_parallel_deployment(tmp_path, keys):
     api = job(step("flyctl deploy -a api", "API_TOKEN"), environment="production", **keys)
     write(tmp_path, {"api": api, "web": job(step("flyctl deploy -a web", "WEB_TOKEN"))})
-    assert statuses(tmp_path)["web"] == expected
+    assert statuses(tmp_path)["web"] == "unknown"
 
 
 def test_the_only_call_of_a_workflow_for_deployments_is_assumed_to_deploy(tmp_path):
@@ -285,14 +285,11 @@ def test_the_selected_configuration_of_fly_names_the_target(tmp_path, app, expec
     assert statuses(tmp_path)["go"] == expected
 
 
-@pytest.mark.parametrize(
-    ("production", "other", "expected"),
-    [(MAIN, RELEASE, "assumed"), (RELEASE, MAIN, "unknown"), (MAIN, MANUAL, "unknown")],
-)
-def test_staging_does_not_wait_for_releases_if_production_gets_each_push(tmp_path, production, other, expected):
+@pytest.mark.parametrize(("production", "other"), [(MAIN, RELEASE), (RELEASE, MAIN), (MAIN, MANUAL)])
+def test_a_deployment_with_its_own_key_is_a_question_for_each_trigger(tmp_path, production, other):
     write(tmp_path, {"ship": PRODUCTION}, production)
     write(tmp_path, {"other": job(step("flyctl deploy", "API_FLY_TOKEN"))}, other, "extra")
-    assert statuses(tmp_path)["other"] == expected
+    assert statuses(tmp_path)["other"] == "unknown"
 
 
 def test_a_pull_request_with_the_secret_of_a_possible_production_migration_does_not_pass(tmp_path):

@@ -49,26 +49,27 @@ def test_preview_with_the_production_key_still_fails(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("push", "count"),
+    "push",
     [
-        ({"branches": ["stable", "beta"], "tags": ["v*"]}, 1),
-        ({"branches": ["main", "beta"], "tags": ["v*"]}, 2),
-        ({"branches": ["stable", "beta"]}, 1),
+        {"branches": ["stable", "beta"], "tags": ["v*"]},
+        {"branches": ["main", "beta"], "tags": ["v*"]},
+        {"branches": ["stable", "beta"]},
     ],
 )
-def test_release_channels_beside_a_release_are_not_production(tmp_path, push, count):
+def test_release_channels_beside_a_release_are_not_assumed_to_be_production(tmp_path, push):
     release = step("zork deploy release", **{"if": "startsWith(github.ref, 'refs/tags/')"})
     channel = step("zork deploy channel", **{"if": "startsWith(github.ref, 'refs/heads/')"})
     write(tmp_path, {"deploy": job(release, channel)}, {"push": push})
-    assert sum(each.what.startswith("production job") for each in auditing.collect(tmp_path).assumed) == count
+    assert sum(each.what.startswith("production job") for each in auditing.collect(tmp_path).assumed) == 1
+    assert "no" not in statuses(tmp_path).values()
 
 
-@pytest.mark.parametrize(("environment", "expected"), [("beta", "no"), ("eu", "assumed")])
-def test_unread_call_for_an_early_stage_is_not_production(tmp_path, environment, expected):
+@pytest.mark.parametrize("environment", ["beta", "eu"])
+def test_unread_call_for_another_environment_is_a_question(tmp_path, environment):
     write(tmp_path, {"ship": SHIP})
     call = {"uses": "acme/ci/.github/workflows/deploy.yml@v1", "with": {"environment": environment}}
     write(tmp_path, {"go": call | {"secrets": {"key": "${{ secrets.AWS_KEY }}"}}}, file="other")
-    assert statuses(tmp_path)["go"] == expected
+    assert statuses(tmp_path)["go"] == "unknown"
 
 
 @pytest.mark.parametrize(("tenants", "expected"), [(["oak", "elm"], "assumed"), ([], "unknown")])
@@ -93,7 +94,7 @@ PURGE = step("az cdn endpoint purge --resource-group shop-prod", "AZURE_KEY")
         ("go", job(step("zork --yes", ""), TESTS, env=SETTING), False),
         ("go", job(ROLE, step("acme/find-latest-tag@v1", ""), step("zork up", ""), **OIDC), False),
         ("go", job(step("acme/tracker@v1", "LINEAR_ACCESS_KEY")), True),
-        ("dev", job(PURGE), True),
+        ("dev", job(PURGE), False),
         ("go", job(PURGE), False),
         ("dev", job(PURGE, environment="production"), False),
         ("dev", job(step("az cdn endpoint delete --resource-group shop-prod", "AZURE_KEY")), False),

@@ -38,16 +38,16 @@ def test_a_condition_shows_that_a_typed_input_can_be_production(tmp_path):
     assert statuses(tmp_path) == {"deploy": "named"}
 
 
-def test_the_beta_branch_is_not_production_beside_the_default_branch(tmp_path):
+def test_the_beta_branch_is_a_question_beside_the_default_branch(tmp_path):
     write(tmp_path, {"deploy": job(FLY)})
     write(tmp_path, {"ship": job(FLY)}, {"push": {"branches": ["beta"]}}, "other")
-    assert statuses(tmp_path) == {"deploy": "assumed", "ship": "no"}
+    assert statuses(tmp_path) == {"deploy": "assumed", "ship": "unknown"}
 
 
-def test_a_commit_after_the_production_environment_deploys(tmp_path):
+def test_a_commit_after_the_production_environment_is_a_question(tmp_path):
     approval = job({"run": "true"}, environment="production")
     write(tmp_path, {"approve": approval, "update": job(*COMMIT, needs="approve")})
-    assert statuses(tmp_path)["update"] == "assumed"
+    assert statuses(tmp_path)["update"] == "unknown"
 
 
 def test_a_commit_for_the_development_branch_is_one_question(tmp_path):
@@ -184,11 +184,11 @@ def test_a_deployment_workflow_deploys_by_restarting_containers(tmp_path):
     assert results(tmp_path, "rollouts.watched") == {"fail"}
 
 
-@pytest.mark.parametrize(("values", "expected"), [("values.prod.yaml", "assumed"), ("values.yaml", "unknown")])
-def test_production_values_count_in_a_cluster_with_an_ambiguous_name(tmp_path, values, expected):
+@pytest.mark.parametrize("values", ["values.prod.yaml", "values.yaml"])
+def test_a_cluster_with_an_ambiguous_name_is_a_question(tmp_path, values):
     script = f"aws eks update-kubeconfig --name shop-demo\nhelm upgrade shop chart -n shop -f {values}"
     write(tmp_path, {"go": job(*(step(line, "AWS_SECRET_ACCESS_KEY") for line in script.splitlines()))})
-    assert statuses(tmp_path, Scope(production=Production(namespaces=["web-prod"])))["go"] == expected
+    assert statuses(tmp_path, Scope(production=Production(namespaces=["web-prod"])))["go"] == "unknown"
 
 
 @pytest.mark.parametrize(
@@ -293,14 +293,14 @@ def test_the_site_of_a_later_step_does_not_hide_production(tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("file", "neighbors", "is_production"),
+    ("file", "neighbors"),
     [
-        ("site-prod", {}, True),
-        ("site", {}, False),
-        ("site-prod", {"site": job(step("vercel deploy --prod", "SITE_TOKEN"))}, False),
+        ("site-prod", {}),
+        ("site", {}),
+        ("site-prod", {"site": job(step("vercel deploy --prod", "SITE_TOKEN"))}),
     ],
 )
-def test_the_flag_and_the_workflow_outweigh_the_job_name(tmp_path, file, neighbors, is_production):
+def test_the_main_site_in_a_job_for_previews_is_a_question(tmp_path, file, neighbors):
     write(tmp_path, {"api": job(FLY)})
     write(tmp_path, {"preview": job(step("vercel deploy --prod", "VERCEL_TOKEN"))} | neighbors, file=file)
-    assert statuses(tmp_path)["preview"] in ({"scope", "named"} if is_production else {"no"})
+    assert statuses(tmp_path)["preview"] == "unknown"

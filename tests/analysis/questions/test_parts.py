@@ -43,8 +43,9 @@ def audit(folder, on, *jobs):
 
 
 def audit_case(folder, case, names):
-    on, step, secret, _ = CASES[case]
-    return audit(folder, on, *(write_job(name, step, secret) for name in names))
+    on, step, secret, topic = CASES[case]
+    environment = "" if topic == "production" else "tools"  # a job behind an approval gate is assumed to be production
+    return audit(folder, on, *(write_job(name, step, secret, environment) for name in names))
 
 
 def list_open(report, word="#ci.yml/"):

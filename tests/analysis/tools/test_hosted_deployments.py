@@ -2,7 +2,6 @@
 
 import pytest
 
-from tests import auditing
 from tests.analysis.production.neighbors import PRODUCTION, call
 from tests.analysis.steps.effects.surrounding_steps import CHECKOUT, results
 from tests.analysis.tools.actions import action
@@ -18,13 +17,11 @@ def firebase(project):
     )
 
 
-@pytest.mark.parametrize(("project", "is_production"), [("shop-4f2a", False), ("shop", True), ("shop-prod", True)])
-def test_the_main_site_in_a_staging_workflow_is_production_only_for_the_production_project(
-    tmp_path, project, is_production
-):
+@pytest.mark.parametrize(("project", "expected"), [("shop-4f2a", "unknown"), ("shop", "named"), ("shop-prod", "scope")])
+def test_the_main_site_in_a_staging_workflow_is_production_only_for_the_production_project(tmp_path, project, expected):
     write(tmp_path, {"ship": firebase("shop")})
     write(tmp_path, {"site": firebase(project)}, file="staging")
-    assert (statuses(tmp_path)["site"] != "no") is is_production
+    assert statuses(tmp_path)["site"] == expected
 
 
 @pytest.mark.parametrize(
@@ -126,7 +123,7 @@ def test_a_restart_after_an_unread_push_is_a_deployment(tmp_path, name, expected
     assert results(tmp_path, "rollouts.watched") == {expected}
 
 
-def test_the_report_states_that_another_main_site_is_assumed_not_to_be_production(tmp_path):
+def test_a_main_site_beside_that_of_an_unknown_project_is_a_question(tmp_path):
     write(tmp_path, {"ship": firebase("${{ vars.PROJECT }}")})
     write(tmp_path, {"site": firebase("shop")}, file="staging")
-    assert "assumed not to change production" in repr(auditing.audit(tmp_path))
+    assert statuses(tmp_path)["site"] == "unknown"

@@ -41,7 +41,7 @@ def test_the_first_screen_names_an_invalid_waiver(kamal):
 
 def test_a_moved_secret_needs_the_environment_in_the_job(tmp_path):
     migrate = job(step("prisma migrate deploy", "DATABASE_URL"), environment="production")
-    write(tmp_path, {"migrate": migrate, "deploy": job(FLY, needs="migrate")})
+    write(tmp_path, {"migrate": migrate, "deploy-prod": job(FLY, needs="migrate")})
     assert "set `environment`" in rank(auditing.audit(tmp_path))[0].fix.partition(". ")[0]
 
 

@@ -18,7 +18,7 @@ from auditor.model.gap import Gap
 from auditor.model.ids import container_of, join_id, local_name, repository_of, split_id
 from auditor.model.record import group_by
 
-_ONLY_GUESSES = frozenset({"approval-gate", "only-deployment", "other-component", "same-job", "staging-counterpart"})
+_ONLY_GUESSES = frozenset({"approval-gate", "only-deployment"})
 """Rows for which nothing in the target or the arguments of a change names production."""
 
 

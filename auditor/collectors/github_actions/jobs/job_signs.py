@@ -37,8 +37,7 @@ _CAUSES = {"deployment": "dispatch", "registry_package": "upstream", "release": 
 """Events that start a release, although their general cause does not show this."""
 _BRANCH_ENDS = frozenset({"delete", "pull_request", "pull_request_target"})
 _REQUEST_NUMBER = re.compile(r"(?i)(?:pr|pull[-_]?request)(?:[-_]?(?:id|num|number))?")
-_VERSION = re.compile(r"v?(?:[\d.*+]|\[0-9\])+")
-_PREFIXED_VERSION = re.compile(rf"([a-z]+)[-_/]{_VERSION.pattern}")
+_PREFIXED_VERSION = re.compile(r"([a-z]+)[-_/]v?(?:[\d.*+]|\[0-9\])+")
 """A pattern such as `staging-v*`. With more words, as in `dev-portal-v*`, it names a component."""
 _COMPARED_INPUT = re.compile(r"\binputs\.[\w-]+ *== *'([\w-]+)'")
 _WHOLE_VALUE = re.compile(r"\$\{\{ *(?:github\.event\.)?inputs\.[\w-]+ *(?:\|\|[^{}]*)?\}\}")
@@ -76,11 +75,9 @@ def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> Job
         tags=_list_tags(pipeline),
         default_branch=branches[0] if branches == [default] else "",
         is_for_feature_branches=_is_for_feature_branches(pipeline),
-        is_for_final_releases=_is_for_final_releases(pipeline) and all(node.job.condition is None for node in nodes),
         runs_for_pushes=any(event.name == "push" for event in pipeline.events),
         removes_previews=all(map(_is_for_one_branch, pipeline.events)) and all(map(names_cleanup, titles[0])),
         choices=[target] if target else _list_choices(lookup),
-        condition=lookup.node.job.condition.text if lookup.node.job.condition is not None else "",
         has_gate=lookup.node.job.environment is not None,
         has_deploying_neighbor=any(node is not lookup.node for node in pipeline.graph.select_jobs(_names_deployment)),
         has_own_runner=has_own_runner(lookup),
@@ -121,16 +118,6 @@ def _list_tags(pipeline: Pipeline) -> list[str]:
         return []
     tags = [tag for event in pipeline.events for tag in event.trigger.tags if not tag.startswith("!")]
     return [match[1] if (match := _PREFIXED_VERSION.fullmatch(tag)) else "" for tag in tags]
-
-
-def _is_for_final_releases(pipeline: Pipeline) -> bool:
-    events = [event for event in pipeline.events if event.cause != "manual"]
-    return bool(events) and all(
-        event.cause == "tag"
-        and "prereleased" not in event.trigger.types
-        and all(tag.startswith("!") or _VERSION.fullmatch(tag) for tag in event.trigger.tags)
-        for event in events
-    )
 
 
 def _list_branches(pipeline: Pipeline, job: str) -> list[str]:

@@ -237,16 +237,16 @@ def test_fetched_passwords_and_browser_keys_in_arguments(tmp_path, command, stat
 @pytest.mark.parametrize(
     ("sites", "apart"),
     [
-        ("production staging next", {"deploy (staging)", "deploy (next)"}),
-        ("production staging canary", {"deploy (staging)"}),
-        ("production staging eu", {"deploy (staging)"}),
-        ("api next", set()),
+        ("production staging next", {"deploy (staging)": "no", "deploy (next)": "unknown"}),
+        ("production staging canary", {"deploy (staging)": "no"}),
+        ("production staging eu", {"deploy (staging)": "no"}),
+        ("api next", {}),
     ],
 )
-def test_an_early_channel_in_a_matrix_of_stages_is_not_production(tmp_path, sites, apart):
+def test_an_early_channel_in_a_matrix_of_stages_is_a_question(tmp_path, sites, apart):
     deploy = step("npx wrangler deploy --env ${{ matrix.site }}", "CLOUDFLARE_API_TOKEN")
     write(tmp_path, {"deploy": job(deploy, strategy={"matrix": {"site": sites.split()}})})
-    assert {name for name, status in statuses(tmp_path).items() if status == "no"} == apart
+    assert {name: status for name, status in statuses(tmp_path).items() if status in {"no", "unknown"}} == apart
 
 
 @pytest.mark.parametrize(("keys", "status"), [({}, "fail"), ({"environment": "review"}, "unknown")])

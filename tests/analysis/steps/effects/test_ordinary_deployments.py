@@ -227,10 +227,10 @@ def test_staging_stays_staging_in_a_workflow_that_also_deploys_to_production(tmp
     assert statuses(tmp_path) == {"staging": "no", "production": "scope"}
 
 
-def test_another_tool_in_another_workflow_deploys_another_component(tmp_path):
+def test_another_tool_in_another_workflow_is_a_question(tmp_path):
     write(tmp_path, {"web": job(step("vercel deploy --prod", "VERCEL_TOKEN"))})
     write(tmp_path, {"api": job(step("flyctl deploy"))}, file="backend")
-    assert statuses(tmp_path)["api"] == "assumed"
+    assert statuses(tmp_path)["api"] == "unknown"
 
 
 def test_a_second_environment_for_the_same_tool_may_be_a_stage(tmp_path):
@@ -238,21 +238,21 @@ def test_a_second_environment_for_the_same_tool_may_be_a_stage(tmp_path):
     assert statuses(tmp_path) == {"sprint": "unknown", "production": "scope"}
 
 
-def test_a_workflow_that_nothing_calls_is_not_production(tmp_path):
+def test_a_workflow_that_nothing_calls_is_a_question(tmp_path):
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")})
     image = job(step("./gradlew jib", "AWS_SECRET_ACCESS_KEY"))
     deploy = job(step("kamal deploy", "OLD_KEY"), environment="${{ inputs.target }}")
     write(
         tmp_path, {"image": image, "old": deploy}, {"workflow_call": {"inputs": {"target": {"type": "string"}}}}, "old"
     )
-    assert statuses(tmp_path) == {"go": "scope", "image": "no", "old": "no"}
+    assert statuses(tmp_path) == {"go": "scope", "image": "no", "old": "unknown"}
 
 
-def test_pages_with_documentation_are_not_production(tmp_path):
+def test_pages_with_documentation_are_a_question(tmp_path):
     build = job(step("actions/jekyll-build-pages@v1", "", **{"with": {"source": "./docs"}}))
     write(tmp_path, {"build": build, "site": job(step("actions/deploy-pages@v4", ""), needs="build")}, file="jekyll")
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")})
-    assert statuses(tmp_path)["site"] == "no"
+    assert statuses(tmp_path)["site"] == "unknown"
 
 
 @pytest.mark.parametrize(("file", "expected"), [("deploy-production", "fail"), ("deploy", "unknown")])
@@ -322,11 +322,11 @@ def test_a_service_can_be_named_like_a_workflow_for_messages(tmp_path, name, exp
 
 def test_an_unread_deployment_with_all_secrets_can_migrate(tmp_path):
     inheriting = {**CALL, "secrets": "inherit"}
-    write(tmp_path, {"all": inheriting, "one": CALL, "deploy-prod": inheriting})
+    write(tmp_path, {"all": inheriting, "one": CALL})
     assert results(tmp_path, "migrations.forward_only") == {}
     (tmp_path / "migrations").mkdir()
     (tmp_path / "migrations/001_orders.up.sql").write_text("CREATE TABLE orders (id int);")
-    assert results(tmp_path, "migrations.forward_only") == {"all": "unknown", "deploy-prod": "unknown"}
+    assert results(tmp_path, "migrations.forward_only") == {"all": "unknown"}
 
 
 def test_an_unknown_program_can_replace_a_variable(tmp_path):
@@ -441,7 +441,7 @@ def test_beta_is_production_only_without_another_production(tmp_path):
     write(tmp_path, {"early": job(step("flyctl deploy", "OTHER_TOKEN"), environment="Beta")})
     assert statuses(tmp_path) == {"early": "assumed"}
     write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, file="release")
-    assert statuses(tmp_path) == {"early": "no", "go": "scope"}
+    assert statuses(tmp_path) == {"early": "unknown", "go": "scope"}
 
 
 def test_functions_that_call_functions_are_read(tmp_path):
@@ -477,7 +477,7 @@ def test_an_unread_workflow_can_declare_the_environment_of_its_migration(tmp_pat
         ("to-dev", "push", [step("azure/functions-action@v1", **{"with": {"app-name": "shop-dev-api"}})], "no"),
         ("portal", "push", [step("azure/functions-action@v1", **{"with": {"app-name": "dev-portal"}})], "scope"),
         ("promote-from-beta", "push", [step("flyctl deploy")], "assumed"),
-        ("early", {"push": {"branches": ["beta"]}}, [step("flyctl deploy")], "no"),
+        ("early", {"push": {"branches": ["beta"]}}, [step("flyctl deploy")], "unknown"),
         (
             "build",
             "push",

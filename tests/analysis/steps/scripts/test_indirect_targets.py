@@ -81,7 +81,7 @@ def test_a_payload_can_select_production(tmp_path, prefix, is_production):
 
 @pytest.mark.parametrize(
     ("staging", "production", "expected"),
-    [("a", "b", "no"), ("a", "a", "scope"), ("a", "${{ vars.B }}", "scope"), ("$A", "b", "scope")],
+    [("a", "b", "unknown"), ("a", "a", "scope"), ("a", "${{ vars.B }}", "unknown"), ("$A", "b", "unknown")],
 )
 def test_each_project_of_cloudflare_pages_has_a_main_branch(tmp_path, staging, production, expected):
     command = "npx wrangler pages deploy out --branch=main --project-name="

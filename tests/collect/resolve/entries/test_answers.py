@@ -40,7 +40,7 @@ def test_a_file_that_lists_jobs_under_scope_keeps_this_form(tmp_path):
 
 def test_the_line_of_an_assumed_job_removes_it(tmp_path):
     blog = job(step("helm upgrade --install blog ./chart", "KUBECONFIG"))
-    write(tmp_path, {"ship": SHIP, "other": blog})
+    write(tmp_path, {"ship": job(*SHIP["steps"]), "other": blog})
     (line,) = [each.line for each in audit(tmp_path).assumed if (each.code, each.subject) == (PRODUCTION_JOB, OTHER)]
     assert yaml.safe_load(line) == {"services": {REPOSITORY: {"jobs": ["main.yml/ship"]}}}
     assert outcomes(audit(tmp_path, line)) == {"ship": "listed-job", "other": "unlisted"}
