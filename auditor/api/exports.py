@@ -22,7 +22,7 @@ from auditor.api.store import lookup
 from auditor.api.store.export_settings import ExportSettings, find_settings
 from auditor.errors import UsageError
 from auditor.evidence.chunks import hash_pieces
-from auditor.model.assessment import Sample
+from auditor.model.assessment import Sample, Signature
 from auditor.model.bundle import ExportInputs
 from auditor.model.configuration import ManagementResponse
 from auditor.model.run import SAVE_HINT, Run
@@ -90,6 +90,7 @@ def export(
     timestamp authority (RFC 3161). Raises AuditorError.
     """
     with runtime or Runtime() as run, tempfile.TemporaryFile() as file:
+        signing = signing or Signing()
         request = ExportInputs(
             version=full_version(),
             build=package_data.build_hash(),
@@ -97,12 +98,11 @@ def export(
             period=period,
             sample=Sample(size=sample, seed=seed) if sample else None,
             pseudonyms=pseudonyms,
+            signature=_select_signature(signing, run),
         )
         lookup.parse_period(period)  # before the store is read
         stamp = (lambda data: timestamp.request_timestamp(data, timestamp_url)) if timestamp_url else None
-        sign = _create_signer(signing or Signing())
-        if sign is None and run.demo:
-            sign = example_key.create_signer().envelope
+        sign = example_key.create_signer().envelope if request.signature == "example key" else _create_signer(signing)
         steps = writing.SigningSteps(sign=sign, stamp=stamp)
         if sum(map(bool, (run.demo, evidence, store))) > 1:
             raise UsageError("--demo, EVIDENCE and --store cannot be combined.", "Specify only one of them.")
@@ -217,6 +217,15 @@ def _report_missing_runs(
             f"{plural(gone, 'run')} of this period {inflect(gone, 'was', 'were')} pruned. The bundle contains only "
             f"the record of {inflect(gone, 'this run', 'these runs')}."
         )
+
+
+def _select_signature(signing: Signing, runtime: Runtime) -> Signature:
+    """Return how the bundle is signed."""
+    if signing.keyless:
+        return "keyless"
+    if signing.private_key or signing.command:
+        return "key"
+    return "example key" if runtime.demo else "none"
 
 
 def _create_signer(signing: Signing) -> writing.Sign | None:

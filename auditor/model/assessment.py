@@ -36,6 +36,8 @@ deviation may have existed, or it is unknown whether the deployments concern the
 Standing = Literal["deviation", "advised", "below threshold", "upkeep"]
 """How a finding counts. `advised` and `below threshold` are observations: the control was only advised, or its severity
 did not reach `fail_on`. `upkeep`: a finding about a waiver or a confirmation that is no deviation."""
+Signature = Literal["none", "key", "keyless", "example key"]
+"""How `auditor export` signs a bundle. `example key`: with the key of `--demo`, which is no secret."""
 
 
 class Event(Record, frozen=True, kw_only=True):
@@ -280,6 +282,12 @@ class ChangeDeviation(Record, frozen=True, kw_only=True):
 class ChangeTotals(Record, frozen=True, kw_only=True):
     """The numbers of the register of changes."""
 
+    deployed: int
+    """Changes with a successful deployment to production."""
+    not_deployed: int
+    """Changes that no deployment contains, according to the records. For the remaining ones, this is unknown."""
+    other_commits: int
+    """Deployments of a commit that is on no production branch. All other numbers count each as a change."""
     passed: int
     """Changes that passed all tests that apply to them."""
     deviating: int
@@ -290,12 +298,19 @@ class ChangeTotals(Record, frozen=True, kw_only=True):
     """Name of a test -> changes that it applies to, also those whose result is unknown."""
     standard: int
     """Standard changes without a ticket. The test for a ticket does not apply to them."""
+    outside_runs: int
+    """Changes from a time for which no run read past activity. The populations of the controls lack them."""
     imported: int
     """Changes with a result from a file of readings."""
     is_whole: bool
     """Whether the changes of the whole period were read."""
     has_all_evidence: bool
     """Whether each source, such as checks and deployments, covers the whole period."""
+
+    @property
+    def count(self) -> int:
+        """Return the number of rows in the register."""
+        return self.passed + self.deviating + self.unknown
 
 
 class Statement(Record, frozen=True, kw_only=True):
@@ -607,6 +622,8 @@ class Assessment(Record, frozen=True, kw_only=True):
     """Former name -> current name of the resources and controls that the organization declares to be the same."""
     pseudonyms: bool = False
     """Whether the names of people are replaced."""
+    signature: Signature | None = "none"
+    """How the bundle is signed. None if its inputs do not record this."""
     access: list[tuple[str, str]] = []
     """Statements about who can change production, each with its label."""
     access_count: str = ""
@@ -650,6 +667,17 @@ class Assessment(Record, frozen=True, kw_only=True):
     def has_assumptions(self) -> bool:
         """Return whether the last run excluded or assumed something."""
         return not all(question.is_open for question in self.questions)
+
+    @property
+    def is_before_2_0(self) -> bool:
+        """Return whether a release before 2.0 wrote the bundle. `auditor verify` proves its pages only if it derives
+        the same bytes, so they keep the statements of that release."""
+        return self.signature is None
+
+    @property
+    def changes_outside_runs(self) -> int:
+        """Return the number of changes that the pages report as missing from the tables of the controls."""
+        return 0 if self.change_totals is None or self.is_before_2_0 else self.change_totals.outside_runs
 
 
 DEVIATING: frozenset[Status] = frozenset({"fail", "waived"})

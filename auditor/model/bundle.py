@@ -6,7 +6,7 @@ from typing import Annotated, Any, Literal, Self
 
 from msgspec import UNSET, Meta, UnsetType
 
-from auditor.model.assessment import Sample
+from auditor.model.assessment import Sample, Signature
 from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.formats import FORMAT
 from auditor.model.record import Record
@@ -64,6 +64,8 @@ class ExportInputs(Record, frozen=True, kw_only=True):
     """Management's responses to deviations in the period, from `auditor.yaml` at the time of the export."""
     company_controls: list[CompanyControl] | UnsetType = UNSET
     """The company's own controls, from `auditor.yaml` at the time of the export. Missing if there are none."""
+    signature: Signature | None = None
+    """How the export signs the bundle. Releases before 2.0 do not record it."""
 
 
 class RegisterInputs(Record, frozen=True, kw_only=True):

@@ -12,7 +12,7 @@
 from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from auditor import __version__
-from auditor.model.assessment import Sample
+from auditor.model.assessment import Sample, Signature
 from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.register import Register
 from auditor.model.run import Run
@@ -38,6 +38,7 @@ def files(
     on_unmatched: Callable[[ManagementResponse], None] = lambda _: None,
     company_controls: Sequence[CompanyControl] = (),
     on_summary: Callable[[Iterable[str]], None] = lambda _: None,
+    signature: Signature | None = "none",
 ) -> Mapping[str, bytes]:
     """Return the files: path in the bundle -> content. The same runs always give the same files. Raises StoreError.
 
@@ -52,6 +53,7 @@ def files(
     - `responses`: management's responses; `on_unmatched` is called with each one that matches no deviation
     - `company_controls`: the company's own controls, which determine the order
     - `on_summary`: is called with the lines for the terminal
+    - `signature`: how the bundle is signed; None for a bundle of a release that does not record it
 
     In a bundle, each option comes from `ExportInputs`, so that `auditor verify` can derive the files again.
     """
@@ -70,6 +72,7 @@ def files(
         version=version,
         responses=responses,
         company_controls=company_controls,
+        signature=signature,
     )
     assessment = assess(store, runs, options)
     for response in unmatched(assessment, responses):

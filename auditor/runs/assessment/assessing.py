@@ -10,7 +10,16 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor import __version__
-from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Criterion, Deployed, Deviation, Sample
+from auditor.model.assessment import (
+    AspectTest,
+    Assessment,
+    ControlEvidence,
+    Criterion,
+    Deployed,
+    Deviation,
+    Sample,
+    Signature,
+)
 from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.control import PEOPLE_CONTROL, Aspect, Key, family_order
 from auditor.model.framework import Framework
@@ -60,6 +69,7 @@ class Options(Struct, frozen=True, kw_only=True):
     company_controls: Sequence[CompanyControl] = ()
     version: str = __version__
     """Version of `auditor` that the page names as its author."""
+    signature: Signature | None = "none"
 
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
@@ -168,6 +178,7 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
         renamed={**options.names.renamed, **options.names.controls()},
         pseudonyms=options.pseudonyms,
+        signature=options.signature,
         company_controls=list(options.company_controls),
         register_omitted=options.register_omitted,
         criteria={name: Criterion(text=clause.text) for name, clause in framework.clauses.items()},

@@ -5,16 +5,19 @@ from collections.abc import Sequence
 from typing import NamedTuple
 
 from auditor.model.assessment import Assessment, ChangeDeviation, DeployedState, Deviation
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.reports.common.words import one_line, sentences
-from auditor.runs.assessment import acceptances, deviation_text, findings
+from auditor.runs.assessment import acceptances, deviation_text
 from auditor.runs.assessment.findings import Case
 from auditor.words import join_words, plural, shorten, shorten_list
 
 MAX_HEADLINES = 6
-"""Maximum number of deviations on the cover."""
+"""Maximum number of deviations that the cover shows without a click."""
 _MAX_CHANGES = 4
 """Maximum number of lines about unreviewed changes, if there are other deviations."""
+_MAX_RESOURCES = 3
+"""Maximum number of resources in a line about the separation of duties."""
 _MAX_NAME = 44
 _MAX_TITLE = 60
 _PUSH = re.compile(r"(?P<repository>[^@#]+)@(?P<branch>.+?)/[0-9a-f]{7,}(?:/[^/]+)?")
@@ -46,7 +49,7 @@ class _Change(NamedTuple):
     is_push: bool
 
 
-def describe_case(assessment: Assessment, case: Case) -> Line:
+def describe_case(assessment: Assessment, case: Case, most_resources: int = 1) -> Line:
     """Return the line of one deviation."""
     entries = [finding.entry for finding in case.findings]
     entry, found_on = entries[0], min(map(_find_discovery, entries))
@@ -58,9 +61,8 @@ def describe_case(assessment: Assessment, case: Case) -> Line:
         day = entry.event.when[:10] or found_on
     else:
         day, history = found_on, [_describe_state(entry)]
-    return Line(
-        case.number, day, _describe_what(assessment, case), found_on, acceptance, sentences([*history, acceptance])
-    )
+    text = _describe_what(assessment, case, most_resources)
+    return Line(case.number, day, text, found_on, acceptance, sentences([*history, acceptance]))
 
 
 def _find_discovery(entry: Deviation | ChangeDeviation) -> str:
@@ -95,7 +97,7 @@ def is_accepted(case: Case) -> bool:
     return all(acceptances.is_accepted(finding.entry) for finding in case.findings)
 
 
-def _describe_what(assessment: Assessment, case: Case) -> str:
+def _describe_what(assessment: Assessment, case: Case, most_resources: int) -> str:
     entry = case.lead.entry
     if change := _find_change(assessment, case):
         title = f" (“{shorten(change.title, _MAX_TITLE)}”)" * bool(change.title)
@@ -105,7 +107,7 @@ def _describe_what(assessment: Assessment, case: Case) -> str:
     else:
         text = assessment.controls[case.lead.controls[0]].risk
         names = [case.lead.event_id] if entry.event else case.resources
-    resources = shorten_list([shorten(_without_owner(assessment, name), _MAX_NAME) for name in names], 1)
+    resources = shorten_list([shorten(_without_owner(assessment, name), _MAX_NAME) for name in names], most_resources)
     return one_line(f"{text} ({resources}).")
 
 
@@ -155,24 +157,59 @@ def find_deployed(case: Case) -> DeployedState:
     )
 
 
-def list_headlines(assessment: Assessment) -> list[Line]:
-    """Return the most important deviations, whatever the order of the company's controls is. Those that are alike, such
+def list_headlines(assessment: Assessment, cases: Sequence[Case], most: int = MAX_HEADLINES) -> list[Line]:
+    """Return the most important of these deviations, whatever the order of the company's controls is. Those that are alike, such
     as the weekly merges of a bot, share a line after the single ones."""
 
     def find_likeness(case: Case) -> object:
-        if change := _find_change(assessment, case):
-            return change.who, change.name * change.is_push, is_accepted(case)
         entry = case.lead.entry
-        return entry.failure if isinstance(entry, ChangeDeviation) else case.lead.controls[0]
+        kind = entry.failure if isinstance(entry, ChangeDeviation) else case.lead.controls[0]
+        return _find_series(assessment, case) or kind
 
-    ranked = sorted(findings.list_cases(assessment), key=lambda case: (is_accepted(case), case.lead.rank))
-    groups = list(group_by(ranked, find_likeness).values())
+    groups = list(group_by(sorted(cases, key=_rank), find_likeness).values())
     changes = [same for same in groups if _find_change(assessment, same[0])]
     others = [same for same in groups if not _find_change(assessment, same[0])]
     changes.sort(key=lambda same: (is_accepted(same[0]), len(same) > 1))
-    shown = changes[: max(_MAX_CHANGES, MAX_HEADLINES - len(others))]
+    shown = changes[: max(_MAX_CHANGES, most - len(others))]
     lines = sorted((_join_changes(assessment, same) for same in shown), key=lambda line: line.day)
-    return [*lines, *(_join_others(assessment, same) for same in others[: MAX_HEADLINES - len(lines)])]
+    return [*lines, *(_join_others(assessment, same) for same in others[: most - len(lines)])]
+
+
+def list_duty_lines(assessment: Assessment, cases: Sequence[Case]) -> list[Line]:
+    """Return lines for all of these deviations in the separation of duties, those in the number of people first.
+    Settings share a line only if they have the same control, beginning, end and acceptance."""
+
+    def find_likeness(case: Case) -> object:
+        if case.lead.is_from_register or case.lead.event_id:
+            return _find_series(assessment, case) or case.number
+        line = describe_case(assessment, case)
+        return case.lead.controls[0], line.day, line.history
+
+    # one cause can also fail controls of other families, but a line names only the first finding
+    cases = [Case(number, sorted(same, key=lambda finding: not finding.is_about_duties)) for number, same in cases]
+    ranked = sorted(cases, key=lambda case: (PEOPLE_CONTROL not in case.controls, _rank(case)))
+    return [
+        _join_changes(assessment, same) if _find_change(assessment, same[0]) else _join_resources(assessment, same)
+        for same in group_by(ranked, find_likeness).values()
+    ]
+
+
+def _rank(case: Case) -> tuple[bool, tuple[int, bool, int]]:
+    return is_accepted(case), case.lead.rank
+
+
+def _find_series(assessment: Assessment, case: Case) -> tuple[str, str, bool] | None:
+    """Return what the unreviewed changes in one line have in common. None for other deviations."""
+    change = _find_change(assessment, case)
+    return (change.who, change.name * change.is_push, is_accepted(case)) if change else None
+
+
+def _join_resources(assessment: Assessment, cases: Sequence[Case]) -> Line:
+    joined = Case(cases[0].number, [finding for case in cases for finding in case.findings])
+    line = describe_case(assessment, joined, _MAX_RESOURCES)
+    if len(cases) == 1:
+        return line
+    return line._replace(history=f"{line.history} These are {len(cases):,} deviations.")
 
 
 def _join_changes(assessment: Assessment, cases: Sequence[Case]) -> Line:

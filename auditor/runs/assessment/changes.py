@@ -5,10 +5,10 @@ from collections.abc import Iterator, Mapping, Sequence
 
 from msgspec.structs import replace
 
-from auditor.model.assessment import Assessment, ChangeDeviation, ChangeTotals, DeviatingChange
+from auditor.model.assessment import Assessment, ChangeDeviation, ChangeTotals, CoveredPeriod, DeviatingChange
 from auditor.model.configuration import ManagementResponse
 from auditor.model.register import Register, Row, TestName, TestResult
-from auditor.reports.common.register import marks, services, summary, wording
+from auditor.reports.common.register import marks, services, summary, values, wording
 from auditor.reports.common.shared import web_url
 from auditor.reports.common.words import sentences
 from auditor.runs.assessment.responses import find_change_responses
@@ -43,7 +43,7 @@ def add_register(assessment: Assessment, register: Register, responses: Sequence
         assessment,
         register=[*summary.facts(register)[1:], *sample],
         processes=[*assessment.processes, *_describe_processes(register, assessment)],
-        change_totals=_count_changes(register),
+        change_totals=_count_changes(register, assessment.covered),
         register_limits=list(_limits(register)),
         change_deviations=[
             replace(entry, number=number, responses=list(find_change_responses(entry, responses)))
@@ -53,14 +53,19 @@ def add_register(assessment: Assessment, register: Register, responses: Sequence
     )
 
 
-def _count_changes(register: Register) -> ChangeTotals:
+def _count_changes(register: Register, covered: Sequence[CoveredPeriod]) -> ChangeTotals:
     counts = Counter(row.status for row in register.rows)
+    deployments = Counter(map(values.classify_deployment, register.rows))
     return ChangeTotals(
+        deployed=deployments["deployed"],
+        not_deployed=deployments["not deployed"],
+        other_commits=sum(bool(row.is_deployment) for row in register.rows),
         passed=counts["pass"],
         deviating=counts["fail"] + counts["waived"],
         unknown=counts["unknown"],
         tested={name: sum(_is_tested(wording.result_of(row, name)) for row in register.rows) for name in wording.TESTS},
         standard=sum(wording.result_of(row, "requested").cause == "standard" for row in register.rows),
+        outside_runs=sum(not any(time.start <= row.merged_at <= time.end for time in covered) for row in register.rows),
         imported=summary.count_imported(register),
         is_whole=_is_whole(register),
         has_all_evidence=not any(source.missing for source in register.sources),

@@ -1,9 +1,12 @@
-"""The five rows of the cover, which state what happened in the period. Each links to the section with its details."""
+"""The rows of the cover, which state what happened in the period.
+
+Each row counts the records that the tables show, and links to the section with these tables.
+"""
 
 from collections.abc import Iterator, Mapping, Sequence
 from typing import NamedTuple
 
-from auditor.model.assessment import Assessment, ChangeTotals, Deviation
+from auditor.model.assessment import Assessment, ChangeTotals, Deviation, Signature
 from auditor.model.record import group_by
 from auditor.model.register import TestName
 from auditor.reports.common import readiness
@@ -22,6 +25,14 @@ _TESTED_FOR: Mapping[TestName, str] = {
     "deployed_with_approval": "a valid deployment",
 }
 """Test of the register -> its name on the cover."""
+_SIGNATURES: Mapping[Signature, str] = {
+    "none": "The bundle is not signed, so anyone who had access to it could have changed it.",
+    "key": "The export signed the bundle with a key. To check the signature, run `auditor verify` with `--key`.",
+    "keyless": "The export signed the bundle with Sigstore. To check the signature, run `auditor verify` with `--identity`.",
+    "example key": "The export signed the bundle with the example key of `--demo`. Anyone can sign with this key.",
+}
+_MAX_DUTY_LINES = 4
+"""Maximum number of lines about the separation of duties that are not folded."""
 
 
 class Row(NamedTuple):
@@ -33,24 +44,33 @@ class Row(NamedTuple):
     target: str
     """ID of the section. Empty if the page lacks it."""
     lines: Sequence[case_text.Line] = ()
+    folded: Sequence[case_text.Line] = ()
+    """Further lines, which a click shows."""
 
 
 def list_rows(assessment: Assessment) -> list[Row]:
     """Return the rows of the cover."""
     is_tested = bool(assessment.controls or assessment.register)
-    return [
+    cases = findings.list_cases(assessment)
+    duties = [] if assessment.is_before_2_0 else [case for case in cases if _is_about_duties(case)]
+    duties_row = _create_duties_row(assessment, duties)
+    others = [case for case in cases if not _is_about_duties(case)] if duties else cases
+    rows = [
         Row("Changes", _describe_changes(assessment), "Register", "register" * bool(assessment.register)),
         Row("Access", sentences(_describe_access(assessment)), "Access list", "access" * bool(assessment.access)),
-        Row("Separation of duties", summarize_answer(assessment), "Details", "services" * has_details(assessment)),
+        duties_row,
         Row(
             "Deviations",
-            _count_deviations(assessment) if is_tested else "Unknown, because nothing was tested.",
+            _count_deviations(cases) if is_tested else "Unknown, because nothing was tested.",
             "All deviations",
             "deviations" * is_tested,
-            case_text.list_headlines(assessment),
+            case_text.list_headlines(assessment, others, case_text.MAX_HEADLINES - len(duties_row.lines)),
         ),
         Row("Coverage", sentences(_describe_coverage(assessment)), "Limits", "limits"),
     ]
+    if assessment.signature is not None:
+        rows.append(Row("Signature", _SIGNATURES[assessment.signature], "", ""))
+    return rows
 
 
 def has_details(assessment: Assessment) -> bool:
@@ -68,9 +88,10 @@ def _describe_changes(assessment: Assessment) -> str:
     if totals is None:
         reason = ", because it contains names" * assessment.register_omitted
         return f"The bundle has no register of changes{reason}."
-    count = totals.passed + totals.deviating + totals.unknown
-    if not count:
-        return "No change reached production." if totals.is_whole else "No change was found in the part that was read."
+    if not totals.count and not totals.is_whole:
+        return "No change was found in the part that was read."
+    if not totals.count:  # a deployment in the period can still contain earlier changes
+        return "No change reached production." if assessment.is_before_2_0 else "The register lists no change."
     results = {
         f"passed the tests that apply to {inflect(totals.passed, 'it', 'them')}": totals.passed,
         f"{inflect(totals.deviating, 'has', 'have')} a deviation": totals.deviating,
@@ -79,25 +100,46 @@ def _describe_changes(assessment: Assessment) -> str:
     imported = f"The results of {plural(totals.imported, 'change')} rely on a file that the company could have edited"
     return sentences(
         [
-            f"{'At least ' * (not totals.is_whole)}{plural(count, 'change')} reached production",
+            *_describe_population(assessment, totals),
             join_words([f"{number:,} {text}" for text, number in results.items() if number]),
-            *_describe_tests(totals, count),
+            *_describe_tests(assessment, totals),
             imported * bool(totals.imported),
         ]
     )
 
 
-def _describe_tests(totals: ChangeTotals, count: int) -> Iterator[str]:
-    """Yield how many of the `count` changes each test applies to. Tests with the same number share a sentence."""
-    by_number = group_by(_TESTED_FOR, lambda name: totals.tested[name])
-    for number, names in sorted(by_number.items(), reverse=True):
+def _describe_population(assessment: Assessment, totals: ChangeTotals) -> Iterator[str]:
+    """Yield the number of changes in the register, and how many of them were deployed."""
+    if assessment.is_before_2_0:
+        yield f"{'At least ' * (not totals.is_whole)}{plural(totals.count, 'change')} reached production"
+        return
+    population = f"The register lists {plural(totals.count - totals.other_commits, 'change')}"
+    if totals.other_commits:
+        population += f" and {plural(totals.other_commits, 'deployment')} of another commit"
+    if not totals.is_whole:
+        population += " in the part that was read"
+    states = {
+        "deployed": totals.deployed,
+        "not deployed": totals.not_deployed,
+        "with an unknown deployment": totals.count - totals.deployed - totals.not_deployed,
+    }
+    yield f"{population}: {join_words([f'{number:,} {state}' for state, number in states.items() if number])}"
+
+
+def _describe_tests(assessment: Assessment, totals: ChangeTotals) -> Iterator[str]:
+    """Yield which tests apply to all, some and none of the changes."""
+
+    def name_changes(test: TestName) -> str:
+        number = totals.tested[test]
+        if number in {0, totals.count}:
+            return "Each was" if number else "None was"
+        # a number would look like another population
+        return f"{number:,} {inflect(number, 'was', 'were')}" if assessment.is_before_2_0 else "Only some were"
+
+    ordered = sorted(_TESTED_FOR, key=lambda test: -totals.tested[test])
+    for changes, names in group_by(ordered, name_changes).items():
         tests = [_TESTED_FOR[name] for name in names]
-        if number == count:
-            yield f"Each was tested for {join_words(tests)}"
-        elif number:
-            yield f"{number:,} {inflect(number, 'was', 'were')} tested for {join_words(tests)}"
-        else:
-            yield f"None was tested for {join_words(tests, 'or')}"
+        yield f"{changes} tested for {join_words(tests, 'and' if totals.tested[names[0]] else 'or')}"
     if totals.standard:
         yield f"{plural(totals.standard, 'standard change needs', 'standard changes need')} no ticket"
 
@@ -115,8 +157,21 @@ def _describe_access(assessment: Assessment) -> Iterator[str]:
     yield from describe_leavers(assessment.leavers)
 
 
-def _count_deviations(assessment: Assessment) -> str:
-    cases = findings.list_cases(assessment)
+def _is_about_duties(case: findings.Case) -> bool:
+    return any(finding.is_about_duties for finding in case.findings)
+
+
+def _create_duties_row(assessment: Assessment, cases: Sequence[findings.Case]) -> Row:
+    """Return the row with the number of people, and with all of these deviations."""
+    text = summarize_answer(assessment)
+    if cases:
+        text += f" {plural(len(cases), 'deviation concerns', 'deviations concern')} the separation of duties."
+    lines = case_text.list_duty_lines(assessment, cases)
+    target = "services" if has_details(assessment) else ""
+    return Row("Separation of duties", text, "Details", target, lines[:_MAX_DUTY_LINES], lines[_MAX_DUTY_LINES:])
+
+
+def _count_deviations(cases: Sequence[findings.Case]) -> str:
     if not cases:
         return "None was found in the available evidence."
     accepted = sum(map(case_text.is_accepted, cases))
@@ -136,6 +191,8 @@ def _count_deviations(assessment: Assessment) -> str:
 
 def _describe_coverage(assessment: Assessment) -> Iterator[str]:
     yield _describe_activity(assessment)
+    if outside := assessment.changes_outside_runs:
+        yield f"The tables of the controls lack {outside:,} of the register's changes, from times that no run covers"
     days = sorted({run.as_of[:10] for run in assessment.runs if run.run not in assessment.bare})
     if days[1:]:
         total = len(observation.day_numbers([(assessment.first, assessment.last)]))

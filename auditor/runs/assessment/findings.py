@@ -74,6 +74,11 @@ class Finding(NamedTuple):
         return "other event" if self.aspect == "operation" else "setting"
 
     @property
+    def is_about_duties(self) -> bool:
+        """Whether it belongs to the control family "Separation of duties"."""
+        return any(name.startswith("duties.") for name in self.controls)
+
+    @property
     def rank(self) -> tuple[int, bool, int]:
         """Sort key by importance."""
         position = list(_FIRST).index(self.kind) if self.kind in _FIRST else len(_FIRST)

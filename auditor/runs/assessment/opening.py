@@ -7,7 +7,7 @@ from auditor.model.assessment import Assessment
 from auditor.model.record import group_by
 from auditor.reports.common.register.services import OTHER_SYSTEMS
 from auditor.reports.common.words import one_line
-from auditor.runs.assessment import case_text, company, deviation_text, observation, rule_text, wording
+from auditor.runs.assessment import case_text, company, deviation_text, findings, observation, rule_text, wording
 from auditor.runs.assessment.answer import describe_answer
 from auditor.words import capitalize, plural, shorten_list
 
@@ -89,7 +89,7 @@ def format_dates(first: str, last: str) -> str:
 
 def summarize(assessment: Assessment) -> Iterator[str]:
     """Yield the lines that `auditor export` prints about the findings and the period."""
-    if lines := case_text.list_headlines(assessment):
+    if lines := case_text.list_headlines(assessment, findings.list_cases(assessment)):
         yield f"Deviations: {deviation_text.summarize(assessment)}."
     for line in lines[:_MAX_PRINTED]:
         yield one_line(f"No. {line.number}, {line.day}: {line.text}")

@@ -213,6 +213,8 @@ def describe_completeness(assessment: Assessment, control: ControlEvidence) -> s
         f" in {max(control.runs - incomplete_runs, 0)} of them" if incomplete_runs else ""
     )
     limit = f", only for {format_covered_periods(control)}" if control.covered else ""
+    if not limit and evaluates_events(control) and assessment.covered and assessment.changes_outside_runs:
+        limit = f", only for {format_covered_periods(assessment)}"
     limit += ", but not on every path to production" if control.limits else ""
     return f"evaluated in {plural(control.runs, 'run')}, {completeness}{limit}"
 

@@ -63,6 +63,7 @@ def _options(inputs: ExportInputs, register: Register | None) -> dict[str, Any]:
         "version": inputs.version,
         "responses": inputs.responses,
         "company_controls": inputs.company_controls or (),
+        "signature": inputs.signature,
     }
 
 

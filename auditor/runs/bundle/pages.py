@@ -12,7 +12,7 @@ from auditor.model.bundle import Check, ExportInputs
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.runs.assessment.pseudonyms import ORIGINALS
-from auditor.runs.bundle import CLOSING, INPUTS, STORE, deriving, outcomes, register, workbook
+from auditor.runs.bundle import CLOSING, INPUTS, SIGNATURE, STORE, deriving, outcomes, register, workbook
 from auditor.runs.bundle.archive import NAME, BundleArchive, InvalidBundle
 from auditor.runs.bundle.earlier_releases import INSTALL
 from auditor.runs.bundle.reevaluate import MALFORMED
@@ -95,7 +95,7 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
         )
     if not differences:
         said = f"All {len(derived):,} pages, tables and workbooks were derived again, and match those in the bundle."
-        return Check.proven(WHAT, said, details=list(_declarations(inputs)))
+        return Check.proven(WHAT, said, details=list(_declarations(archive, inputs)))
     if is_this_build(inputs):
         raise InvalidBundle(
             f"{plural(len(differences), 'file does', 'files do')} not follow from the runs and the register.",
@@ -114,7 +114,7 @@ def check(archive: BundleArchive, inputs: ExportInputs, derived: Mapping[str, by
         if compared
         else "No outcome in these files could be compared.",
         *shorten_lines([f"{path} is missing." for path in differences if path not in packed]),
-        *_declarations(inputs),
+        *_declarations(archive, inputs),
         READ_UNTIL_PROVEN,
     )
 
@@ -177,7 +177,7 @@ def _find_difference(path: str, packed: bytes | None, derived: bytes | None) -> 
     return f"line {line:,} has `{actual}` instead of `{expected}`"
 
 
-def _declarations(inputs: ExportInputs) -> Iterator[str]:
+def _declarations(archive: BundleArchive, inputs: ExportInputs) -> Iterator[str]:
     """Yield what the pages show, but no check proves."""
     yield "Causes, their commits and whether they weaken the rules are those that the runs state. They are not verified."
     if renamed := inputs.renamed | inputs.renamed_controls:
@@ -191,3 +191,5 @@ def _declarations(inputs: ExportInputs) -> Iterator[str]:
         yield "The signer chose the company's controls and their mapping. Check that they are the agreed ones."
     if inputs.register_omitted:
         yield "The register of changes is not included."
+    if inputs.signature not in {None, "none"} and SIGNATURE not in archive.files:
+        yield "The cover states that the export signed the bundle, but the signature is missing."

@@ -38,6 +38,19 @@ def test_signed_export_can_be_verified(auditor, run_store, tmp_path):
     assert all(len(line) <= 100 for line in got.out.splitlines()[:-1])
 
 
+def test_the_cover_states_whether_the_export_signed_the_bundle(auditor, run_store, tmp_path):
+    (tmp_path / "key.pem").write_bytes(making.KEY)
+    auditor("export", "--store", "runs", "--period", "2026-11-26..", "-o", "unsigned.zip")
+    auditor("export", "--store", "runs", "--period", "2026-11-26..", "--sign-key", "key.pem")
+    unsigned, signed = (making.read_zip((tmp_path / name).read_bytes()) for name in ("unsigned.zip", "evidence.zip"))
+    assert b"<p>The bundle is not signed" in unsigned["index.html"]
+    assert b"<p>The export signed the bundle with a key." in signed["index.html"]
+    del signed["signature.json"]
+    (tmp_path / "evidence.zip").write_bytes(making.write_zip(signed, anew=False))
+    got = auditor("verify", "evidence.zip", "--format", "json")
+    assert (got.code, "signed the bundle, but the signature is missing" in got.out) == (3, True)
+
+
 @pytest.mark.slow
 def test_export_of_an_evidence_file(auditor, tmp_path):
     """The same evidence gives the same bytes, also on stdout."""

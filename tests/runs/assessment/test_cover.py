@@ -1,4 +1,4 @@
-"""The five rows of the cover, one deviation for each event, and the days of its discovery and acceptance."""
+"""The rows of the cover, one deviation for each event, and the days of its discovery and acceptance."""
 
 import io
 import re
@@ -8,16 +8,18 @@ import pytest
 from msgspec.structs import replace
 
 from auditor.model.assessment import Assessment, LeaverState
-from auditor.model.configuration import WaiverSpec
+from auditor.model.configuration import ServiceEntry, WaiverSpec
+from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.register import TestResult as Result
 from auditor.model.report import WaiverLine
+from auditor.reports.common.register import values
 from auditor.runs.assessment import cover
 from auditor.runs.assessment.access.columns import LEAVERS
 from auditor.runs.assessment.assessing import Options, assess
 from auditor.runs.register.waivers import describe_waiver
 from tests.reports import minimal
 from tests.runs.assessment.stories import RESPONSE, SOC2, Story, rows, text_of
-from tests.runs.history.keeping import gate
+from tests.runs.history.keeping import QUORUM, gate
 from tests.runs.register import samples
 
 REVIEWED = "duties.changes_reviewed"
@@ -47,7 +49,7 @@ def read_cover(files):
     return text_of(files["index.html"].partition(b"<header>")[2].partition(b"</header>")[0])
 
 
-def test_the_cover_has_five_rows_whose_links_have_targets(story):
+def test_the_cover_has_six_rows_whose_links_have_targets(story):
     add_passed_run(story, 1)
     files = story.files(register=create_hotfix())
     page = files["index.html"].decode()
@@ -58,9 +60,10 @@ def test_the_cover_has_five_rows_whose_links_have_targets(story):
         "Separation of duties",
         "Deviations",
         "Coverage",
+        "Signature",
     ]
     assert [name for name in re.findall('href="#(.*?)"', page) if page.count(f' id="{name}"') != 1] == []
-    assert "1 change reached production. 1 has a deviation." in read_cover(files)
+    assert "The register lists 1 change: 1 deployed. 1 has a deviation." in read_cover(files)
     assert "is model-labelled" in read_cover(files)
 
 
@@ -155,3 +158,68 @@ def test_the_cover_says_which_tests_the_changes_got(story, settings, expected):
     register = samples.build(samples.reading(samples.change()), **settings)
     found = assess(story.store, story.store.runs(), Options(framework=SOC2, register=register))
     assert re.search(expected, cover.list_rows(found)[0].text)
+
+
+def describe_changes(story, register):
+    found = assess(story.store, story.store.runs(), Options(framework=SOC2, register=register))
+    return cover.list_rows(found)[0].text
+
+
+def test_the_cover_separates_changes_as_the_column_of_deployments_does(story):
+    add_passed_run(story, 1)
+    unrecorded = samples.reading(samples.change(5), samples.change(6), repository="my-org/shop", deployments=[])
+    register = samples.build(samples.reading(samples.change(10), samples.change(12)), unrecorded)
+    cells = [values.values_of(row).deployment.text.split()[0] for row in register.rows]
+    assert cells == ["unknown:", "unknown:", "prod", "not"]
+    text = describe_changes(story, register)
+    assert text.startswith("The register lists 4 changes: 1 deployed, 1 not deployed and 2 with an unknown deployment.")
+    assert "2 passed the tests that apply to them and 2 lack evidence." in text
+    assert "Only some were tested for a valid deployment." in text
+
+
+@pytest.mark.parametrize("entry", [ServiceEntry(deployed_by="Render"), ServiceEntry(process="reviewed")])
+def test_a_change_without_records_of_deployments_is_unknown(story, entry):
+    add_passed_run(story, 1)
+    register = samples.build(samples.reading(samples.change(), deployments=[]), services={samples.REPOSITORY: entry})
+    assert describe_changes(story, register).startswith("The register lists 1 change: 1 with an unknown deployment.")
+
+
+def test_a_deployment_of_another_commit_is_no_change(story):
+    add_passed_run(story, 1)
+    deployments = [samples.deployment(), samples.deployment(12, of=99, ancestry="none", creator="ann")]
+    register = samples.build(samples.reading(samples.change(), deployments=deployments))
+    assert describe_changes(story, register).startswith(
+        "The register lists 1 change and 1 deployment of another commit:"
+    )
+
+
+@pytest.mark.parametrize(("reach", "is_missing"), [(28, True), (365, False)])
+def test_the_cover_counts_the_changes_that_the_controls_lack(story, reach, is_missing):
+    add_passed_run(story, 1, facts={}, reach=reach)
+    text = read_cover(story.files(register=create_hotfix()))
+    assert ("The tables of the controls lack 1 of the register's changes" in text.replace("&#39;", "'")) == is_missing
+
+
+def add_results(story, day, statuses):
+    results = [minimal.result(control, status, f"my-org/{name}") for (control, name), status in statuses.items()]
+    controls = {control: minimal.control(control, frameworks={SOC2: ["CC8.1"]}) for control, _ in statuses}
+    story.run(day, None, results=results, controls=controls)
+
+
+def test_each_deviation_in_the_separation_of_duties_has_its_own_end(story):
+    for day in range(1, 8):
+        lapses = {(PEOPLE_CONTROL, f"app{end}"): "fail" if day < end else "pass" for end in range(2, 7)}
+        add_results(story, day, lapses | {(QUORUM, "open"): "fail", ("digests.no_moving_tags", "tag"): "fail"})
+    files = story.files()
+    duties, _, others = read_cover(files).partition("All deviations")
+    assert "6 deviations concern the separation of duties." in duties
+    stated = dict(re.findall(r"\((\w+)\)\. Found on this day, and ([^.]+)\.", duties))
+    assert stated == {f"app{end}": f"corrected by 2026-11-0{end}" for end in range(2, 7)} | {"open": "not corrected"}
+    table = [row["Resource"] for row in rows(files["tables/deviations.csv"]) if row["Control"].startswith("duties.")]
+    assert sorted(table) == [f"my-org/{name}" for name in sorted(stated)]
+    assert re.findall(r"\((\w+)\)\. Found", others) == ["tag"]
+
+
+def test_services_with_the_same_deviation_share_a_line_that_names_them(story):
+    add_results(story, 1, {(PEOPLE_CONTROL, "mail"): "fail", (PEOPLE_CONTROL, "shop"): "fail"})
+    assert "(mail, shop). Found on this day, and not corrected." in read_cover(story.files())

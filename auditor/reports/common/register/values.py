@@ -1,7 +1,7 @@
 """The values of a change as text, each with how it is known or why it is unknown."""
 
 from collections.abc import Iterable
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from auditor.model.readings import CheckResult, Contributor, Review
 from auditor.model.register import Origin, Row, RowDeployment, TestName
@@ -158,6 +158,15 @@ def _digest(row: Row, release: Value) -> Value:
     if row.release is None and not row.deployments:
         return release
     return Value(["not recorded"])
+
+
+def classify_deployment(row: Row) -> Literal["deployed", "not deployed", "unknown"]:
+    """Return whether a change reached production. If nothing records the deployments of its repository, this is
+    unknown."""
+    if row.deployments:
+        return "deployed"
+    is_unrecorded = result_of(row, "deployed_with_approval").status == "not_applicable"
+    return "unknown" if "deployment" in row.unknown or is_unrecorded else "not deployed"
 
 
 def _deployment(row: Row) -> Value:
