@@ -72,6 +72,12 @@ class Runtime(Struct, kw_only=True, dict=True):
         )
         self.controls, self.allow_unknown = as_list(self.controls), as_list(self.allow_unknown)
         self.contexts, self.registries = as_list(self.contexts), as_list(self.registries)
+        if self.demo and (self.record or self.replay):
+            option = "--record" if self.record else "--replay"
+            raise UsageError(
+                f"--demo cannot be combined with {option}: the example has its own recorded responses.",
+                f"Remove {option}.",
+            )
         if not 0 <= self.jobs <= MAX_JOBS:
             raise UsageError(f"jobs {self.jobs}: out of range", f"Use a whole number from 1 to {MAX_JOBS}.")
         if self.fail_on not in {None, *SEVERITIES}:

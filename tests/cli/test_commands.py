@@ -425,6 +425,14 @@ def test_options_without_effect_are_refused(auditor, arguments):
     assert arguments[-2] in got.err
 
 
+@pytest.mark.parametrize("command", ["audit", "collect", "export", "changes"])
+@pytest.mark.parametrize("option", ["--record", "--replay"])
+def test_the_demo_refuses_other_responses(auditor, tmp_path, command, option):
+    got = auditor(command, "--demo", option, "responses")
+    assert (got.code, list(tmp_path.iterdir())) == (2, [])
+    assert f"--demo cannot be combined with {option}" in got.err
+
+
 def test_environment_can_contain_options_of_other_commands(auditor, monkeypatch):
     """AUDITOR_NAME is ignored by commands without this option."""
     monkeypatch.setenv("AUDITOR_AS_OF", "2026-01-02T03:04:05Z")
