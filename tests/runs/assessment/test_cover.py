@@ -18,6 +18,7 @@ from auditor.runs.assessment.access.columns import LEAVERS
 from auditor.runs.assessment.assessing import Options, assess
 from auditor.runs.register.waivers import describe_waiver
 from tests.reports import minimal
+from tests.reports.html.browsing import Page, browsers
 from tests.runs.assessment.stories import RESPONSE, SOC2, Story, rows, text_of
 from tests.runs.history.keeping import QUORUM, gate
 from tests.runs.register import samples
@@ -223,3 +224,21 @@ def test_each_deviation_in_the_separation_of_duties_has_its_own_end(story):
 def test_services_with_the_same_deviation_share_a_line_that_names_them(story):
     add_results(story, 1, {(PEOPLE_CONTROL, "mail"): "fail", (PEOPLE_CONTROL, "shop"): "fail"})
     assert "(mail, shop). Found on this day, and not corrected." in read_cover(story.files())
+
+
+@pytest.fixture
+def browser():
+    yield from browsers()
+
+
+@pytest.mark.browser
+def test_a_reader_sees_the_population_and_can_unfold_each_deviation(story, browser, tmp_path):
+    add_results(story, 1, {(f"duties.rule{number}", f"app{number}"): "fail" for number in range(5)})
+    (tmp_path / "index.html").write_bytes(story.files(register=create_hotfix())["index.html"])
+    visible = "[...document.querySelectorAll('header li')].filter(line => line.checkVisibility()).length"
+    with Page(browser, tmp_path / "index.html") as page:
+        text = page.page.inner_text("header")
+        assert ("The register lists 1 change: 1 deployed." in text, "is not signed" in text) == (True, True)
+        assert ("6 deviations concern" in text, page.evaluate(visible)) == (True, 4)
+        page.page.press("header summary", "Enter")
+        assert page.evaluate(visible) == 6
