@@ -128,7 +128,7 @@ class Proposal(Struct, frozen=True, kw_only=True):
     services: Sequence[str] = ()
     """The lines that would declare its single services."""
     has_entry: bool = False
-    """Whether auditor.yaml already has its entry, so that only `services` are proposed."""
+    """Whether it needs no entry of its own, so that only `services` are proposed."""
 
     @property
     def key(self) -> str:

@@ -12,6 +12,8 @@ from auditor.analysis.scope.services import list_named_services
 from auditor.model.configuration import ServiceEntry
 from auditor.model.evidence import Evidence
 
+_MOST_IMAGES = 10
+
 
 def propose_services(evidence: Evidence) -> Iterator[tuple[str, str]]:
     """Yield a repository and a line for each service that an entry would confirm, name or connect with its image."""
@@ -43,4 +45,4 @@ def _list_possible_images(service: Footprint, home: Footprint, unbuilt: list[str
     if "" not in home.builders or service.has_no_images:
         return []
     unlinked = [image for image in service.own_images if not home.list_builders(image)]
-    return unlinked if service.own_images else unbuilt
+    return unlinked if service.own_images else unbuilt[:_MOST_IMAGES]

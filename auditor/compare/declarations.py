@@ -134,8 +134,10 @@ def describe_weaker_service(was: ServiceEntry | None, now: ServiceEntry | None) 
         return "it has `images: []`" if now is not None and now.images == [] else ""
     if now is None:
         return "its entry is removed"
-    has_fewer_images = {*(was.images or ())} - {*(now.images or ())} or now.images == [] != was.images
-    return "it has another `path`" if was.path != now.path else "it has fewer `images`" if has_fewer_images else ""
+    if was.path != now.path:
+        return "it has another `path`"
+    drops_images = not set(was.images or ()).issubset(now.images or ())
+    return "it has fewer `images`" if drops_images or (now.images == [] and was.images != []) else ""
 
 
 def describe_process(name: str, process: Process, verb: str) -> str:

@@ -80,7 +80,7 @@ class Sides(Struct, frozen=True, dict=True):
     def all_renamed(self) -> dict[str, str]:
         """`renamed` with the renames that the facts and the table of services show."""
         before = {result.subject for result in self.old.results}
-        in_table = {old: new[0] for old, new in find_moved_ids(self.new, before).items() if old in before}
+        in_table = {old: new[0] for old, new in find_moved_ids(self.new).items() if old in before}
         in_facts = self.changes.renamed if self.changes is not None else {}
         return {**self.renamed, **in_facts, **in_table}
 

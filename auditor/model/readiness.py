@@ -130,10 +130,13 @@ class ReadinessRow(Record, frozen=True, kw_only=True):
     a running cluster shows the service. Only the services in `Readiness.services` have this field and `images`."""
     images: list[str] | UnsetType = UNSET
     """Names of the first-party images of the service. Empty if it deploys code without a known image."""
+    other_repositories: list[str] | UnsetType = UNSET
+    """The further repositories that describe or deploy the service. Missing if there are none."""
     folder: str | UnsetType = UNSET
     """The folder of the service in `repository`, `.` for the root. Missing if it is unknown."""
     assumed: bool | UnsetType = UNSET
-    """`true` if nothing proves or declares that the service runs in production. Missing otherwise."""
+    """`true` if nothing proves or declares that the service runs in production. In `Readiness.rows`: that any
+    service of the repository does. Missing otherwise."""
     entry: str | UnsetType = UNSET
     """The key that declares the service in `services` of auditor.yaml, such as `my-org/shop:api`. Missing if the
     row stands for a whole repository, or has none."""

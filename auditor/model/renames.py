@@ -36,6 +36,13 @@ def rename_in_scope(scope: Scope, redirected: Mapping[str, str]) -> Scope:
             start = f"services.{former}"
             for key in [key for key in places if key == start or key.startswith((id_prefix(start), f"{start}:"))]:
                 places[f"services.{current}{key[len(start) :]}"] = places.pop(key)
+    named = dict(scope.named_services or {})
+    for former in list(named):
+        if (current := find_new_name(former, redirected).lower()) and current not in named:
+            named[current] = named.pop(former)
+            for name in (each for each in named[current] if f"services.{former}:{each}" in places):
+                places[f"services.{current}:{name}"] = places.pop(f"services.{former}:{name}")
+    scope = replace(scope, named_services=named or scope.named_services)
     repositories = [find_new_name(name, redirected) or name for name in scope.production.repositories]
     production = replace(scope.production, repositories=repositories)
     return replace(scope, services=services or scope.services, places=places, production=production)

@@ -137,3 +137,13 @@ def test_check_pairs_a_new_folder_with_no_other_service(shop, tmp_path):
     code, comparison = check(shop, tmp_path, before, lambda: write_shop(tmp_path, FOLDERS))
 
     assert (code, comparison.get("marks"), comparison["differences"]) == (0, None, [])
+
+
+def test_a_repository_that_deploys_one_of_its_assumed_rows_still_fails_the_requirement(shop):
+    deploy = (
+        "on: {push: {branches: [main]}}\njobs: {deploy: {runs-on: x, environment: production, steps: [{run: COMMAND}]}}"
+    )
+    command = "kubectl -n prod set image deployment/shop app=${{ vars.IMAGE }}:latest"
+    files = {".github/workflows/deploy.yml": deploy.replace("COMMAND", command), "auditor.yaml": require("acme/shop")}
+
+    assert required(shop, FOLDERS | files) == {"acme/shop#readiness/rollouts": "fail"}

@@ -94,7 +94,9 @@ class TableOfServices:
         footprints = self._services.footprints
         unread_code = {name for name, each in footprints.items() if each.unread_images}
         main_images = {name: each.own_images[0] for name, each in footprints.items() if each.own_images}
-        return TableFacts(report, readiness_of(report), self._evidence, unread_code, main_images)
+        homes = {each.repository for each in footprints.values() if each.is_assumed}
+        deploying = {name for name in homes if self._inventory.footprints[name].is_own_service}
+        return TableFacts(report, readiness_of(report), self._evidence, unread_code, main_images, deploying)
 
     def _build_services(
         self, report: Report, variants: Collection[Result], otherwise_passed: Collection[Key], containers: Containers
@@ -135,7 +137,8 @@ def _describe_service(row: ReadinessRow, footprint: Footprint, deliveries: Deliv
     row = replace(row, deliveries=deliveries.find(footprint) or UNSET)
     row = replace(row, images=sorted(footprint.own_images), synced=footprint.is_only_synced or UNSET)
     row = replace(row, folder=footprint.folder or UNSET, entry=footprint.entry or UNSET)
-    row = replace(row, assumed=footprint.is_assumed or UNSET)
+    others = sorted(footprint.repositories - {footprint.home})
+    row = replace(row, assumed=footprint.is_assumed or UNSET, other_repositories=others or UNSET)
     if footprint.is_only_running and row.people == "not_evaluated":
         row = replace(row, people="unknown")
     return replace(row, repository="" if footprint.is_only_running else footprint.home)

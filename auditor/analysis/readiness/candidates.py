@@ -5,7 +5,9 @@ the same name or folder are one candidate. `folders` then joins the candidates w
 """
 
 import re
-from collections.abc import Iterable, Iterator
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Mapping
+from itertools import chain
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -87,6 +89,7 @@ def list_candidates(evidence: Evidence, repository: Footprint, jobs: Iterable[st
     other_folders = _merge(found, folders)
     if pushes and all(each.dockerfile for each in hidden) and not _has_unread_builds(evidence, repository):
         _doubt_unbuilt(other_folders, {each.dockerfile for each in hidden}, found)
+    # `images` in the entry of a repository lists all that its builds push.
     return found if claimed else found + other_folders
 
 
@@ -105,20 +108,18 @@ def _doubt_unbuilt(folders: list[Candidate], pushed: set[str], others: list[Cand
 
 
 def _merge(found: list[Candidate], sources: list[Candidate]) -> list[Candidate]:
-    """Add each source to the candidate with its name or Dockerfile, or else with its folder. Return the remaining ones."""
-    by_name, by_image = group_by(found, simplify), {image: each for each in found for image in each.images}
-    by_dockerfile = group_by((each for each in found if each.dockerfile), lambda each: each.dockerfile)
+    """Add each source to the candidate that it stands for, or else to the one with its folder. Return the others."""
+    known: dict[str, list[Candidate]] = defaultdict(list)
+    for each in found:
+        for key in {simplify(each), each.dockerfile, *each.images} - {""}:
+            known[key.lower()].append(each)
     remaining: list[Candidate] = []
     for source in sources:
-        namesakes = [by_image[image] for image in source.images if image in by_image]
-        namesakes += [each for name in (source.folder, *source.images) if "/" in name for each in by_name.get(name, ())]
-        namesakes += [each for each in by_name.get(simplify(source), ()) if _may_share_folder(each, source)]
-        namesakes += [] if source.jobs else by_dockerfile.get(source.dockerfile, [])
-        if namesakes:
-            namesakes[0].add(source)
+        if (same := _find_same(source, known)) is not None:
+            same.add(source)
         else:
             remaining.append(source)
-            by_name.setdefault(simplify(source), []).append(source)
+            known[simplify(source)].append(source)
     by_folder = group_by((each for each in found if each.folder), lambda each: each.folder)
     for folder, same in group_by(remaining, lambda each: each.folder).items():
         # Several images from one folder are several services, but a Dockerfile adds none to them.
@@ -127,6 +128,15 @@ def _merge(found: list[Candidate], sources: list[Candidate]) -> list[Candidate]:
             owners[0].add(same[0])
             remaining.remove(same[0])
     return remaining
+
+
+def _find_same(source: Candidate, known: Mapping[str, list[Candidate]]) -> Candidate | None:
+    """Return the candidate with the image, the Dockerfile or the name of a source. `known`: by each of these."""
+    exact = [*source.images, source.folder if "/" in source.folder else ""]
+    if not source.jobs:  # several images can be built from one Dockerfile
+        exact.append(source.dockerfile)
+    namesakes = (each for each in known.get(simplify(source), ()) if _may_share_folder(each, source))
+    return next(chain((each for key in exact for each in known.get(key.lower(), ())), namesakes), None)
 
 
 def _may_share_folder(first: Candidate, second: Candidate) -> bool:

@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.analysis.readiness.candidates import is_auxiliary
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.footprint import Footprint
+from auditor.analysis.vocabulary.stages import split_words
 from auditor.model.evidence import Evidence
 from auditor.model.ids import repository_of
 from auditor.model.readiness import ReadinessCell, ReadinessRow
@@ -21,6 +22,7 @@ _FIXES = {
     "digests": "Deploy the image by digest. For the steps, run `auditor explain digests`.",
     "rollouts": "Release the service in steps. For the steps, run `auditor explain rollouts`.",
 }
+_TAGS = "Each manifest of the service has a tag, and no file sets a digest."
 _UNPROVEN = "But nothing that was read shows that this is what production runs."
 
 
@@ -28,7 +30,7 @@ class Certainty:
     """Corrects the rows of services."""
 
     def __init__(self, evidence: Evidence, report: Report, cells: Cells) -> None:
-        self._evidence, self._postponed = evidence, cells.list_postponed()
+        self._evidence, self._results, self._postponed = evidence, report.results, cells.list_postponed()
         self._accepted = {index for index in cells.not_passed if cells.is_accepted(report.results[index])}
         self._jobs = group_by(evidence.job, repository_of)
         self._unread = {repository_of(gap.path) for gap in evidence.gaps if gap.kind in ("job", "pipeline")}
@@ -40,6 +42,10 @@ class Certainty:
     def correct(self, row: ReadinessRow, service: Footprint) -> ReadinessRow:
         """Return a row with the marks that are certain."""
         cells = {family: self._correct_cell(cell, family, service) for family, cell in row.prerequisites.items()}
+        if self._may_deploy_elsewhere(digests := cells["digests"]):
+            doubt = ReadinessCell(mark="unknown", reason=digests.reason, next_step=digests.next_step)
+            for family in (each for each in _FIXES if cells[each].mark == "pass"):
+                cells[family] = replace(doubt, parts=cells[family].parts, results=digests.results[:1])
         row = replace(row, prerequisites=cells)
         if service.is_proven:
             return row
@@ -54,6 +60,13 @@ class Certainty:
         if is_open and self._accepted.isdisjoint(cell.results) and (reason := self._explain_absence(family, service)):
             return replace(cell, mark="fail", reason=reason, next_step=_FIXES[family])
         return cell
+
+    def _may_deploy_elsewhere(self, digests: ReadinessCell) -> bool:
+        """Return whether a job deploys to an unknown target, where the known policies and rollouts may not apply."""
+        first = self._results[digests.results[0]] if digests.mark == "unknown" and digests.results else None
+        job = self._evidence.job.get(first.subject) if first and first.status == "unknown" else None
+        reasons = (each.production_reason for each in (job and job.touches) or () if each.verb == "deploy")
+        return any(reason and reason.rule == "unknown-target" for reason in reasons)
 
     def _may_migrate(self, service: Footprint) -> bool:
         """Return whether its migrations may be those of another service, or run by a command that was not evaluated."""
@@ -81,7 +94,7 @@ class Certainty:
             name = "" if self._may_have_rollouts else self._find_deployment(service)
             return f"`{name}` is a plain Deployment, and no file has a Rollout or Canary." if name else ""
         if family == "digests":
-            return "Each manifest of the service has a tag, and no file sets a digest." * self._runs_tags(service)
+            return _TAGS if self._runs_tags(service) else ""
         return self._explain_missing_proof(family, service)
 
     def _find_deployment(self, service: Footprint) -> str:
@@ -90,19 +103,21 @@ class Certainty:
             return next((each.name for each in workloads if each.kind == "Deployment"), "")
         if service.other_platforms or service.image_platforms or service.home not in self._evidence.repository:
             return ""
-        name = service.name.partition(":")[2]
+        words = set(split_words(service.name.partition(":")[2]))  # none for the only service of a repository
         for path in self._evidence.repository[service.home].deployment_files or ():
-            if name in path.lower() and not any(is_auxiliary(each, service.home) for each in path.split("/")[:-1]):
+            is_own = words.issubset(split_words(path.lower()))
+            if is_own and not any(is_auxiliary(each, service.home) for each in path.split("/")[:-1]):
                 return path
         return ""
 
     def _runs_tags(self, service: Footprint) -> bool:
         """Return whether each workload has a tag, and the delivery or the jobs that apply it were read."""
         workloads = service.workloads or service.possible_workloads
+        if not (workloads and all(each.has_tag for each in workloads)):
+            return False
         jobs = [self._evidence.job[job] for job in self._list_jobs(service)]
         deployments = [touch for job in jobs for touch in job.touches or () if touch.verb == "deploy"]
-        is_read = service.is_only_synced or (bool(deployments) and not any(each.unread for each in deployments))
-        return bool(workloads) and all(each.has_tag for each in workloads) and is_read
+        return service.is_only_synced or (bool(deployments) and not any(each.unread for each in deployments))
 
     def _explain_missing_proof(self, family: str, service: Footprint) -> str:
         """Return which job pushes the image, if each job of its repositories was read, and none signs or attests."""

@@ -3,6 +3,9 @@
 from collections.abc import Collection, Iterable, Mapping
 from typing import get_args
 
+from msgspec import UNSET
+from msgspec.structs import replace
+
 from auditor.analysis.questions.doubts import hash_texts
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.identities import identify_mark
@@ -32,7 +35,8 @@ _EXCLUDE = Answer(
 
 class TableFacts:
     """A fact for each prerequisite of each service, and one without a mark for everything that may be a service.
-    `unread_code`: the services whose code was not read. `main_images`: service -> the image that identifies it."""
+    `unread_code`: the services whose code was not read. `main_images`: service -> the image that identifies it.
+    `deploying`: the repositories that certainly deploy a service."""
 
     def __init__(
         self,
@@ -41,6 +45,7 @@ class TableFacts:
         evidence: Evidence,
         unread_code: Collection[str],
         main_images: Mapping[str, str],
+        deploying: Collection[str],
     ) -> None:
         self._report, self._evidence, self._unread_code = report, evidence, unread_code
         self._main_images = main_images
@@ -57,10 +62,11 @@ class TableFacts:
         """Reason and next step -> the first fact with them, which gives their question its ID."""
         self.questions: dict[str, list[str]] = {}
         """ID of a fact without a mark -> the IDs of the open questions that cause this."""
-        self._with_proof = {
-            row.repository or row.name for row in table.shown if row.kind == "service" and not row.assumed
-        }
-        for row in table.shown:
+        self._with_proof = {it.repository or it.name for it in table.shown if it.kind == "service" and not it.assumed}
+        # If it is unknown which of its assumed rows a repository deploys, it is required as a whole.
+        whole = {row.name: row for row in table.rows if row.name in deploying and row.name not in self._with_proof}
+        self._with_proof.update(whole)
+        for row in (*(replace(each, assumed=UNSET) for each in whole.values()), *table.shown):
             for family, cell in row.prerequisites.items():
                 if row.kind == "service" or cell.mark == "unknown":
                     self._add_cell(row, family, cell)
@@ -73,6 +79,8 @@ class TableFacts:
     def _add_cell(self, row: ReadinessRow, family: str, cell: ReadinessCell) -> None:
         home = ORGANIZATION if row.is_only_running else row.repository or row.name
         identity = identify_mark(home, self._name_image(row), family)
+        if row.assumed and identity in self.facts:
+            return
         limiting = [index for index in cell.results if self._limits.get(index, "pass") != "pass"]
         results = [self._report.results[index] for index in limiting]
         causes = {result.control for result in results if result.findings or result.confirmed_by}

@@ -3,10 +3,11 @@
 Doubt about production never removes a row. Such a row is *assumed*, until auditor.yaml declares it.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
 from collections.abc import Container, Iterator
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.readiness.candidates import Candidate, is_auxiliary, simplify, simplify_name
 from auditor.analysis.readiness.footprint import Footprint, Workload
@@ -52,6 +53,9 @@ class Folders:
             prefix = simplify_name(each.repository, "")
             for name in (simplify(each), prefix + simplify(each)):
                 self._everywhere[name].add(each)
+        workloads = (*inventory.workloads, *inventory.possible_workloads)
+        images = {(each.repository, image) for each in workloads for image in each.all_images}
+        self._endings = Counter((repository, _find_ending(image)) for repository, image in images)
         self._joined: set[Candidate] = set()
 
     def complete(self, groups: list[ImageGroup]) -> list[ImageGroup]:
@@ -73,13 +77,14 @@ class Folders:
             return self._by_image.get(image)
         found = self._by_name.get((repository, simplify_name(image, repository)), [])
         if not found and image not in self._built:
-            # In its own repository, the image of the folder `api` can have any prefix, as in `orders-api`.
-            ending = self._by_name.get((repository, simplify_name(image.rpartition("-")[2], "")), [])
-            found = [each for each in ending if not each.images] or list(
-                self._everywhere.get(simplify_name(image, ""), ())
-            )
+            found = self._find_by_ending(image, repository) or list(self._everywhere.get(simplify_name(image, ""), ()))
         # Only auditor.yaml can connect a name with an image that no file describes.
         return found[0] if len(found) == 1 and (repository or found[0].is_declared) else None
+
+    def _find_by_ending(self, image: str, repository: str) -> list[Candidate]:
+        """Return the folder `api` of a repository for its only image with a name such as `orders-api`."""
+        key = repository, _find_ending(image)
+        return [each for each in self._by_name.get(key, ()) if not each.images] if self._endings[key] == 1 else []
 
     def _join_by_name(self, group: ImageGroup) -> None:
         sidecars = {image for workload in group.workloads for image in workload.images}
@@ -104,32 +109,37 @@ class Folders:
         unnamed = [each for each in free if each.is_declared or not each.jobs]
         chosen = unnamed if len(unnamed) == 1 else [each for each in unnamed if each.folder == "."]
         if group.candidate is None and len(chosen) == 1 and group.images[0] not in self._built:
-            group.candidate = chosen[0]
-            self._joined.add(chosen[0])
+            (only,) = chosen
+            # A repository of manifests can have a Dockerfile for a tool, which shows nothing about the image's code.
+            is_code = only.is_declared or only.folder == "." or repository.builders or repository.migration_folders
+            group.candidate = only if is_code else replace(only, has_code=False, folder="")
+            self._joined.add(only)
 
     def _list_remaining(self, repository: Footprint, proven: list[ImageGroup]) -> Iterator[ImageGroup]:
         """Yield a group for each candidate of a repository that production is not known to run."""
-        candidates = self._inventory.candidates.get(repository.name, [])
-        remaining = [each for each in candidates if each not in self._joined and not each.is_excluded]
-        remaining = [each for each in remaining if each.is_declared or self._may_guess(each, repository, proven)]
-        is_one_service = not proven and repository.is_own_service and len(remaining) == 1
-        deploying = {each.pipeline for each in repository.deployments} if not proven else set()
+        # A Dockerfile can be a second name for what is deployed, unless each service has a folder of its own.
+        folders = {each.candidate.folder if each.candidate else "" for each in proven}
+        trusts_folders = folders.isdisjoint({"", "."}) and not repository.deploys_only_files
+        remaining = [
+            each
+            for each in self._inventory.candidates.get(repository.name, [])
+            if each not in self._joined and self._gets_row(each, trusts_folders=trusts_folders)
+        ]
+        stands_alone = not proven and repository.is_own_service
+        is_one_service = stands_alone and len(remaining) == 1
+        deploying = {each.pipeline for each in repository.deployments if not each.effect.other_platforms}
         for each in remaining:
             if each.is_declared or not is_one_service:  # otherwise, the repository has its row
-                is_proven = is_one_service or (repository.is_own_service and not deploying.isdisjoint(each.jobs))
+                is_proven = is_one_service or (stands_alone and not deploying.isdisjoint(each.jobs))
                 yield ImageGroup(
                     images=list(each.images), repository=repository.name, candidate=each, is_proven=is_proven
                 )
 
-    def _may_guess(self, candidate: Candidate, repository: Footprint, proven: list[ImageGroup]) -> bool:
-        """Return whether a push or a Dockerfile is enough for a row."""
-        if self._inventory.has_cluster or not candidate.is_likely:
-            return False
-        if candidate.jobs or candidate.images:
-            return True
-        # A Dockerfile can be a second name for what is deployed, unless each service has a folder of its own.
-        folders = {each.candidate.folder if each.candidate else "" for each in proven}
-        return folders.isdisjoint({"", "."}) and not (repository.other_platforms or repository.other_systems)
+    def _gets_row(self, candidate: Candidate, *, trusts_folders: bool) -> bool:
+        if candidate.is_declared:
+            return not candidate.is_excluded
+        is_pushed = bool(candidate.jobs or candidate.images)
+        return candidate.is_likely and (is_pushed or trusts_folders) and not self._inventory.has_cluster
 
     def _add_possible_workloads(self, groups: list[ImageGroup]) -> list[ImageGroup]:
         """Give each workload whose stage or owner is unknown to its service, or to a new one."""
@@ -156,3 +166,7 @@ class Folders:
         if repository is None or image != workload.main_image or repository.has_no_images:
             return False
         return not (repository.is_own_service or is_auxiliary(image.rpartition("/")[2], repository.name))
+
+
+def _find_ending(image: str) -> str:
+    return simplify_name(image.rpartition("-")[2], "")

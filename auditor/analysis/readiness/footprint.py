@@ -138,8 +138,6 @@ class Footprint(Struct, kw_only=True):
     has_unread_deployment: bool = False
     other_systems: list[str] = []
     """Systems that deploy it and that `auditor` does not read."""
-    suppliers: set[str] = set()
-    """Repositories that build its images and that are no services themselves."""
     migration_folders: set[str] = set()
     deployments: list[Deployment] = []
     """The steps whose effects a repository has."""
@@ -175,6 +173,8 @@ class Footprint(Struct, kw_only=True):
     """The workloads that may run it in production, but that no control has evaluated for it."""
     shares_migrations: bool = False
     """Whether one of its migration folders also counts for another service."""
+    assumed_owner: str = ""
+    """The entry of an assumed row with a migration folder that would otherwise belong to this service."""
     shared_migrations: list[Workload] = []
     """The workloads of other services that run these migrations with a command that is not known to be safe."""
 
@@ -210,6 +210,12 @@ class Footprint(Struct, kw_only=True):
         is_unread = self.has_unknown_step or self.migrating_jobs or (self.on_kubernetes and not self.other_workloads)
         has_manifests = self.is_synced or self.on_kubernetes
         return not (has_code or is_unread) and (self.applies_terraform or has_manifests)
+
+    @property
+    def deploys_only_files(self) -> bool:
+        """Return whether all its deployments are known to run no image, such as those of functions or a site."""
+        may_run_images = self.on_kubernetes or self.image_platforms or self.has_unread_deployment
+        return bool(self.other_platforms or self.other_systems) and not may_run_images
 
     @property
     def is_own_service(self) -> bool:

@@ -1,7 +1,7 @@
 """The IDs of the `readiness` facts. Waivers and baselines contain them, so they must not depend on other services."""
 
 from collections import Counter
-from collections.abc import Container, Iterable
+from collections.abc import Container
 from itertools import product
 
 from auditor.model.control import PREREQUISITE_FAMILIES
@@ -39,18 +39,19 @@ def find_former_ids(table: Readiness | None, current: Container[str]) -> dict[st
     return found
 
 
-def find_moved_ids(report: Report, stored: Iterable[str]) -> dict[str, list[str]]:
+def find_moved_ids(report: Report) -> dict[str, list[str]]:
     """Return each ID that no longer exists -> the IDs of the services that took its place. A service gets a name in
-    auditor.yaml, moves to the repository with its code, or is one part of a repository. `stored`: the IDs or globs in use."""
+    auditor.yaml, moves to the repository with its code, or is one part of a repository."""
     current = {each.subject for each in report.results if f"#{KIND}/" in each.subject}
-    homes = {each.partition("#")[0] for each in stored if f"#{KIND}/" in each}.intersection(report.containers)
     moved = find_former_ids(report.readiness, current)
-    rows = [row for row in report.readiness.services if row.repository and row.entry] if report.readiness else []
-    for row, family in product(rows, PREREQUISITE_FAMILIES.values()):
-        names = [row.name.partition(":")[2], *(image.rpartition("/")[2] for image in row.images or ())]
-        own = (identify_mark(row.repository or "", name, family) for name in names if name or not row.images)
-        if identity := next((each for each in own if each in current), ""):
-            former = [identify_mark(home, name, family) for home in homes for name in names if name]
-            for each in {identify_mark(row.repository or "", "", family), *former} - current:
-                moved[each] = sorted({*moved.get(each, ()), identity})
+    rows = report.readiness.services if report.readiness and current else []
+    for row, family in product((row for row in rows if row.entry and not row.assumed), PREREQUISITE_FAMILIES.values()):
+        home = row.repository or ""
+        names = [*filter(None, [row.name.partition(":")[2]]), *(image.rpartition("/")[2] for image in row.images or ())]
+        identity = identify_mark(home, next(iter(names), ""), family)
+        former = {
+            identify_mark(each, name, family) for each in (home, *(row.other_repositories or ())) for name in names
+        }
+        for each in {identify_mark(home, "", family), *former} - current if identity in current else ():
+            moved[each] = sorted({*moved.get(each, ()), identity})
     return moved

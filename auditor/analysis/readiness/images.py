@@ -98,7 +98,6 @@ class Images:
             (name for image in images for name in self.builders.get(image, ())),
             (name for image in images for name in sorted(self.built_from.get(image, ()))),
             (name for image in images for name in self._declaring.get(image, ())),
-            (name for name in deploying if "" in footprints[name].builders),
             sorted(each.repository for each in workloads),
             deploying,
         ):
@@ -141,5 +140,6 @@ def _list_names(group: ImageGroup) -> tuple[str, str]:
     if candidate and candidate.is_declared:
         return candidate.name, candidate.name
     if candidate and not group.images:
-        return candidate.name, candidate.folder
+        is_folder = candidate.folder.lower().endswith(candidate.name)
+        return candidate.name, candidate.folder if is_folder else candidate.dockerfile or candidate.folder
     return group.images[0].rpartition("/")[2], group.images[0]

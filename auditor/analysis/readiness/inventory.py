@@ -63,7 +63,7 @@ class Inventory:
         self._assign(self.workloads)
         for footprint in self.footprints.values():
             self.complete(footprint)
-            self._add_suppliers(footprint)
+            footprint.migration_folders.update(self.migration_folders.get(footprint.name, ()))
         self._list_other_rows()
         building = group_by(dict(with_entries(evidence.job, "builds", "publishes")), container_finder(self.footprints))
         self.candidates = {
@@ -161,14 +161,6 @@ class Inventory:
             footprint.targets.add(Target("", "", ""))
         footprint.clusters |= {target.cluster for target in footprint.targets} - {""}
         footprint.on_kubernetes |= bool(footprint.targets)
-
-    def _add_suppliers(self, footprint: Footprint) -> None:
-        """Add the repositories that only build the images of a service, and the migration folders of all."""
-        if footprint.kind == "service":
-            producers = (each for image in footprint.images for each in self.producers.get(image, ()))
-            footprint.suppliers = {each.name for each in producers if each.kind == "repository"}
-        for name in (footprint.name, *footprint.suppliers):
-            footprint.migration_folders.update(self.migration_folders.get(name, ()))
 
     def count_migrations(self, folders: Iterable[str]) -> int:
         """Return the number of migrations that were read in these folders."""

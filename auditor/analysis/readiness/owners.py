@@ -59,7 +59,7 @@ class Owners:
 
     def _add_footprint(self, footprint: Footprint) -> None:
         inventory = self._inventory
-        resources = [*footprint.charts, *footprint.suppliers, *footprint.clusters]
+        resources = [*footprint.charts, *footprint.clusters]
         for workload in (*footprint.workloads, *footprint.other_workloads):
             resources += [workload.chart or workload.id, *workload.rollouts]
         for target in footprint.targets:
@@ -262,7 +262,7 @@ class ServiceOwners(Owners):
         is_about_files = any(
             path in evidence.migration or path in self._migration_folders for path in prefixes(result.subject)
         )
-        return names if is_about_files else set().union(*map(self._services.list_sharing, names))
+        return names if is_about_files else names | self._services.list_sharing(names)
 
     def _without_neighbors(self, result: Result, names: set[str]) -> set[str]:
         """Return the rows of a result without the services that only share a namespace with a third-party rollout.

@@ -289,6 +289,9 @@ def _list_for_migrations(
     elif with_files:
         names = join_words([f"`{name}`" for name in sorted({name for each in with_files for name in each})])
         files = Requirement((), "not_applicable", f"The migration files count for {names}.")
+    elif owner := footprint.assumed_owner:
+        reason = f"The migrations in its repository belong to `{owner}`, which is only assumed to be a service."
+        files = Requirement((), "unread", reason, f"To confirm or remove that row, run `auditor explain {owner}`.")
     elif footprint.kind == "service" and not inventory.searched.issuperset(footprint.code or [footprint.name]):
         files = Requirement((), "unread", "The repository was not searched for migrations.", step)
     else:

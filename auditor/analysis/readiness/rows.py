@@ -70,6 +70,7 @@ class Rows:
             other: RowKind = by_name[name].kind if name in by_name else "cluster" if name in clusters else "repository"
             kind = "service" if is_counted or name in homes else other
             row = ReadinessRow(name=name, kind=kind, ready=False, people="not_applicable", prerequisites=cells)
+            row = replace(row, assumed=all(each.assumed for each in parts) or UNSET)
             rows.append(
                 self._with_people(row, [name] if is_counted or kind != "service" else [it.counted for it in parts])
             )

@@ -4,7 +4,8 @@ A service gets the builds, deployments, workloads and migrations that concern it
 known service belongs to all services of its repository.
 """
 
-from collections import defaultdict
+from collections import Counter, defaultdict
+from collections.abc import Iterable
 
 from msgspec.structs import replace
 
@@ -54,8 +55,9 @@ class Services:
         remaining = {name: self._divide(each, named.get(name, [])) for name, each in inventory.footprints.items()}
         self._add_other_workloads(remaining)
         self._share_migrations()
+        proven = Counter(each.repository for each in self.footprints.values() if each.is_proven)
         for footprint in self.footprints.values():
-            self._complete(footprint, is_alone=sum(each.is_proven for each in named[footprint.repository]) <= 1)
+            self._complete(footprint, is_alone=proven[footprint.repository] <= 1)
         self.footprints = remaining | self.footprints
 
     def _start(self, name: str, group: ImageGroup) -> Footprint:
@@ -184,6 +186,7 @@ class Services:
             for name in names:
                 self.footprints[name].migration_folders.add(folder)
                 self.footprints[name].shares_migrations |= len(names) > 1
+        self._doubt_assumed_folders(repository, services)
         own = {job: jobs.get(job) or jobs.get(self._evidence.job[job].pipeline) for job in repository.migrating_jobs}
         migrated = self._with_migration.union(*filter(None, own.values()))
         for job in repository.migrating_jobs:
@@ -192,6 +195,14 @@ class Services:
             self.of_resource.setdefault(job, names)
             for name in names:
                 self.footprints[name].migrating_jobs.append(job)
+
+    def _doubt_assumed_folders(self, repository: Footprint, services: Names) -> None:
+        """Record the migration folders that a service would have if the assumed rows of its repository were wrong."""
+        certain = {name for name in services if not self.footprints[name].is_assumed}
+        for folder, names in self.attribution.find_for_folders(repository, certain) if certain != services else ():
+            owners = self.of_resource[folder.rstrip("/")]
+            for name in names if owners.isdisjoint(certain) else ():
+                self.footprints[name].assumed_owner = self.footprints[min(owners)].entry
 
     def _add_other_workloads(self, remaining: dict[str, Footprint]) -> None:
         """Give a migration to the services whose database it migrates, and any other third-party workload to those of
@@ -219,16 +230,16 @@ class Services:
         """Give the unsafe migration commands of a service to the others that have one of its folders."""
         for footprint in self.footprints.values():
             unsafe = [each for each in (*footprint.workloads, *footprint.other_workloads) if each.unsafe_migrations]
-            for name in self.list_sharing(footprint.name) - {footprint.name} if unsafe else ():
+            for name in self.list_sharing([footprint.name]) - {footprint.name} if unsafe else ():
                 self.footprints[name].shared_migrations += unsafe
 
-    def list_sharing(self, name: str) -> Names:
-        """Return a row, and the services that have one of its migration folders."""
-        folders = (folder.rstrip("/") for folder in self.footprints[name].migration_folders)
-        return {name} | unite(self.of_resource, folders)
+    def list_sharing(self, names: Iterable[str]) -> Names:
+        """Return the services that have a migration folder of these rows."""
+        folders = {folder.rstrip("/") for name in names for folder in self.footprints[name].migration_folders}
+        return unite(self.of_resource, folders)
 
     def _complete(self, footprint: Footprint, *, is_alone: bool) -> None:
-        """Add what a service takes from the repository with its name. `is_alone`: no other service has this name."""
+        """Add what a service takes from the repository with its name. `is_alone`: it has no other proven service."""
         home = self._find_home(footprint.repository)
         if home.name and (is_alone or not any(target.namespace for target in footprint.targets)):
             declared = get_entry(self._evidence.scope, home.name).namespaces or ()

@@ -54,12 +54,14 @@ def _list_in_clusters(evidence: Evidence, locate: Callable[[At], str], is_own: I
             if fact.ended or (is_possible and _is_elsewhere(fact.namespace, fact.at, evidence)):
                 continue
             identity, cluster = resource_id(variant), container_of(variant, evidence.containers)
-            new = Workload(id=identity, kind=fact.kind, name=fact.name, namespace=fact.namespace, cluster=cluster)
+            new = Workload(
+                id=identity, kind=fact.kind, name=fact.name, namespace=fact.namespace, cluster=cluster, has_tag=True
+            )
             workload = found.setdefault(identity, new)
             workload.repository = workload.repository or locate(fact.at)
             workload.is_possible = is_possible
             workload.all_images = [_name(each.image) for each in fact.containers or ()]
-            workload.has_tag = all(each.digest == "" for each in fact.containers or ())
+            workload.has_tag &= bool(fact.containers) and all(each.digest == "" for each in fact.containers or ())
             workload.is_stepwise |= fact.rolled_out == "stepwise"
             workload.unsafe_migrations.update(
                 each.unsafe_migration for each in fact.containers or () if each.unsafe_migration

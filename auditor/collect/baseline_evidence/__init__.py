@@ -189,7 +189,7 @@ class BaselineEvidence:
             scope = merge_production(own, earlier) if configuration.path is not None else merge_production(earlier, own)
         scope = replace(scope, running=earlier.running)  # the document replaces the clusters
         scope = replace(scope, services=own.services, process=own.process, places={**scope.places, **own.places})
-        scope = replace(scope, named_services={**(earlier.named_services or {}), **(own.named_services or {})} or UNSET)
+        scope = replace(scope, named_services=own.named_services or earlier.named_services)
         configuration = replace(configuration, scope=scope)
         return configuration if self._declares_services else self._with_services(configuration)
 

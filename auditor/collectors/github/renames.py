@@ -24,6 +24,7 @@ def list_candidates(api: Api, own: Collection[str], known: Collection[str]) -> l
         if place.has_alias or place.remote.partition("/")[0] in {api.host, "github.com"}
     ]
     entries = [name for name in context.scope.services or () if not is_glob(name)]
+    entries += context.scope.named_services or ()
     for names in (remotes, entries):
         by_key = {name.lower(): name for name in names if not find_error(name)}
         if not by_key.keys() >= set(map(str.lower, own)):

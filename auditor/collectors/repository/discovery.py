@@ -51,11 +51,11 @@ class Repositories(Discovery):
         """Look for the first file that makes the folder a repository. Some migrations are recognized only by their
         content."""
         self.sql = self.sql or file.suffix == ".sql"
-        is_known = file.owners or file.suffix in _SOURCE_SUFFIXES or file.name in _DOCKERFILES
+        is_known = file.owners or file.suffix in _SOURCE_SUFFIXES or file.name.startswith(_DOCKERFILES)
         may_be_source = is_known and not file.name.startswith("auditor")
         if may_be_source and not self._has_git and (folder := file.folder) not in self._checkouts:
             self._checkouts[folder] = self._find_checkout(folder)
-        is_own = self in file.owners or file.name in _DOCKERFILES
+        is_own = self in file.owners or file.name.startswith(_DOCKERFILES)
         if not self.found and (is_own or (file in self._candidates and _is_marked(file))):
             self.found.append(file.path)
 

@@ -16,6 +16,7 @@ from auditor.model.configuration import Scope, ServiceEntry
 from auditor.model.control import APPROVAL_CONTROL
 from auditor.model.facts.readiness import KIND
 from auditor.model.record import group_by
+from auditor.model.renames import find_new_name
 
 
 def service_changes(audits: Audits) -> Iterator[RuleChange]:
@@ -25,7 +26,7 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
     old, new = _with_current_names(audits), audits.new.scope
     repositories = declarations.list_repositories(audits.old, audits.new)
     yield from _process_changes(audits, old, repositories)
-    yield from _single_service_changes(audits, repositories)
+    yield from _single_service_changes(audits, old, repositories)
     changed = declarations.find_changed_entries(old, new, repositories)
     unlinked = {cell.service for cell in declarations.find_unlinked_cells(audits.old, audits.new)}
     by_name = group_by(changed, partial(_find_edited_name, old, new))
@@ -52,9 +53,9 @@ def service_changes(audits: Audits) -> Iterator[RuleChange]:
         )
 
 
-def _single_service_changes(audits: Audits, repositories: list[str]) -> Iterator[RuleChange]:
+def _single_service_changes(audits: Audits, old: Scope, repositories: list[str]) -> Iterator[RuleChange]:
     new = audits.new.scope
-    for key, was, now in declarations.find_changed_services(audits.old.scope, new):
+    for key, was, now in declarations.find_changed_services(old, new):
         cause = audits.setting_cause(
             "scope",
             _describe_entry(key, was, now),
@@ -80,6 +81,10 @@ def _ends_production(changed: ChangedEntry) -> bool:
 def _with_current_names(audits: Audits) -> Scope:
     """Return the older scope with the new name of each renamed repository."""
     scope = audits.old.scope
+    named = {
+        find_new_name(name, audits.renamed).lower() or name: own for name, own in (scope.named_services or {}).items()
+    }
+    scope = replace(scope, named_services=named)
     return replace(scope, services={rename_id(name, audits.renamed): e for name, e in (scope.services or {}).items()})
 
 

@@ -132,7 +132,7 @@ class _NewSafeguards:
 def _list_images(report: Report) -> set[str]:
     """Return the first-party images of the services."""
     rows = report.readiness.shown if report.readiness is not None else ()
-    return {image for row in rows for image in row.images or ()}
+    return {image for row in rows if not row.assumed for image in row.images or ()}
 
 
 def _was_updated_at_once(identity: str, rollout: Rollout, old: Evidence) -> bool:

@@ -41,7 +41,7 @@ class Coverage:
     def _covers_services(self, subjects: set[str], control: Control, subject: str, container: str) -> bool:
         result = Result(control=control.id, aspect="design", subject=subject, container=container, status="pass")
         rows = [self._services.footprints[name] for name in self._owners.find(result)]
-        services = [each for each in rows if each.kind == "service"]
+        services = [each for each in rows if each.kind == "service" and each.is_proven]
         if not services:  # such as a namespace in which no service runs
             return self._evidence.containers.get(container) != "repository"
         return all(not subjects.isdisjoint({each.home, *each.repositories}) for each in services)

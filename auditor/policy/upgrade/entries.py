@@ -26,8 +26,7 @@ _PEOPLE = re.compile(r"\d{1,3}(?= (?:person|people) )")
 def map_changed_ids(evidence: Evidence, report: Report) -> dict[str, list[str]]:
     """Return the ID that a stored entry can have -> the IDs of this resource in the report of the evidence. A row of the
     table of services can split into several."""
-    waived = (each for waiver in evidence.configuration.waivers for each in (waiver.subject, *waiver.subjects))
-    ids = find_moved_ids(report, [*waived, *(entry.subject for entry in evidence.known)])
+    ids = find_moved_ids(report)
     for identity, change in evidence.schema_change.items():
         former = identity.removesuffix(change.object) + change.former_object
         if change.former_object and former not in evidence.schema_change:

@@ -197,3 +197,21 @@ def test_a_build_shows_which_dockerfile_belongs_to_its_image(tmp_path, image):
     files = {API: "FROM scratch\n", "ops/proxy/Dockerfile": "FROM scratch\n", WORKFLOW: workflow}
 
     assert [row.folder for row in audit(write_shop(tmp_path, files)).readiness.services] == ["services/api"]
+
+
+def test_an_assumed_row_cannot_take_the_only_migrations_of_a_proven_one(tmp_path):
+    files = {"api/Dockerfile": "", "db/Dockerfile": "", "db/migrations/1_a.sql": MIGRATION, **manifests("api")}
+    files[WORKFLOW] = build("api", context="api")
+
+    assert rows(tmp_path, files)["acme/shop"][2] == "?"
+    assert rows(tmp_path, {"auditor.yaml": "services: {acme/shop:db: {path: db}}"})["acme/shop"][2] == "–"
+    assert rows(tmp_path, {"auditor.yaml": "services: {acme/shop:db: {production: false}}"})["acme/shop"][2] == "✓"
+
+
+@pytest.mark.parametrize("images", [["billing"], ["orders-backup", "pay-backup"]])
+def test_the_dockerfile_of_a_tool_is_not_the_code_of_an_image(tmp_path, images):
+    assert {marks[2] for marks in rows(tmp_path, {"backup/Dockerfile": "", **manifests(*images)}).values()} == {"?"}
+
+
+def test_each_dockerfile_with_a_suffix_is_a_service(tmp_path):
+    assert len(rows(tmp_path, {f"{folder}/Dockerfile.{name}": "" for folder in "xy" for name in ("api", "web")})) == 4

@@ -30,7 +30,8 @@ def find_next_step(report: Report, table: Readiness, problems: Sequence[Problem]
     crossed: dict[NextStep, set[str]] = defaultdict(set)
     steps: dict[int, NextStep] = {}
     early: set[int] = set()
-    for row in (row for row in table.shown if row.kind == "service"):
+    services = [row for row in table.shown if row.kind == "service"]
+    for row in [row for row in services if not row.assumed] or services:
         for family, cell in row.prerequisites.items():
             if family in table.postponed or cell.mark not in ("fail", "partial", "unknown"):
                 continue
