@@ -118,13 +118,11 @@ def renderings() -> dict[Path, str]:
 
 
 def picture() -> None:
-    """Write reports/demo/report.png: the first screen of the HTML report, with the path of the first service open. No
-    test compares it, because fonts differ."""
+    """Write reports/demo/report.png: the first screen of the HTML report. No test compares it, because fonts differ."""
     from tests.reports.html.browsing import LAPTOP, Page, browsers
 
     for browser in browsers():
         with Page(browser, ROOT / "reports/demo/report.html", viewport=LAPTOP) as page:
-            page.page.locator(".opener").first.click()
             page.page.screenshot(path=ROOT / "reports/demo/report.png")
 
 

@@ -4,14 +4,11 @@ import base64
 import contextlib
 import json
 import re
-import subprocess
-import urllib.request
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
 
-from tests import real
-from tests.reports.html.browsing import Page, browsers
+from tests.reports.html.browsing import Page, browsers, firefox_session
 
 SCRIPT = """
 const decode = (text) => Uint8Array.fromBase64(text);
@@ -77,26 +74,7 @@ def in_chromium(harness: Path) -> Iterator[Worker]:
 
 @contextlib.contextmanager
 def in_firefox(harness: Path) -> Iterator[Worker]:
-    """Yield a worker in Firefox, which geckodriver controls."""
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
-    firefox = real.tool("firefox")
-    command = [real.tool("geckodriver"), "--host", "127.0.0.1", "--port", "0", "--websocket-port", "0"]
-    with (harness.parent / "geckodriver.log").open("w") as log:
-        driver = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log, text=True)
-    with driver, contextlib.ExitStack() as cleanup:
-        cleanup.callback(driver.terminate)
-        address = re.search(r"127\.0\.0\.1:\d+", driver.stdout.readline())[0]
-
-        def request(path: str, body: object, method: str = "POST") -> Any:
-            headers = {"Content-Type": "application/json"}
-            sent = urllib.request.Request(f"http://{address}{path}", json.dumps(body).encode(), headers, method=method)
-            with opener.open(sent) as response:
-                return json.load(response)["value"]
-
-        options = {"binary": str(firefox.resolve()), "args": ["-headless"], "log": {"level": "fatal"}}
-        wanted = {"moz:firefoxOptions": options, "timeouts": {"script": 600_000}}
-        session = f"/session/{request('/session', {'capabilities': {'alwaysMatch': wanted}})['sessionId']}"
-        cleanup.callback(request, session, {}, "DELETE")
-        request(f"{session}/url", {"url": harness.as_uri()})
+    with firefox_session(harness.parent) as request:
+        request("url", {"url": harness.as_uri()})
         script = "window.send(JSON.parse(arguments[0])).then(arguments[1], (error) => arguments[1](String(error)))"
-        yield Worker(lambda sent: request(f"{session}/execute/async", {"script": script, "args": [json.dumps(sent)]}))
+        yield Worker(lambda sent: request("execute/async", {"script": script, "args": [json.dumps(sent)]}))

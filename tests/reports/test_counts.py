@@ -52,7 +52,7 @@ def test_formats_for_people_agree_with_the_json_report(with_advice, name):
 def test_the_page_lists_advice_that_it_does_not_count():
     finding = minimal.finding("The tag can move.")
     report = minimal.make([minimal.result("duties.gate_quorum", "fail", enforced=False, findings=[finding])])
-    assert 'id="p-1"' in render(report, "html").decode()
+    assert '<b class="number">1</b>' in render(report, "html").decode()
     assert "1 finding as advice" in answer(report).headline
 
 

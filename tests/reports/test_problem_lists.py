@@ -23,7 +23,7 @@ def test_each_problem_once_with_the_same_number() -> None:
     report = regenerate.demo()
     problems = list_problems(report)
     expected = [(str(problem.number), problem.id) for problem in problems]
-    for module, start in ((text, r"\nProblem (\d+):"), (html, r'id="p-(\d+)"'), (markdown, r"\n### (\d+)\.")):
+    for module, start in ((text, r"\nProblem (\d+):"), (html, r'"number">(\d+)<'), (markdown, r"\n### (\d+)\.")):
         found = re.findall(start + r".*?\b(P-[0-9a-f]+)", module.render(report), re.DOTALL)
         assert sorted(found) == sorted(expected), module.__name__
     annotated = re.findall(r"title=([\w.]+)::Problem (\d+):", github.render(report))

@@ -11,7 +11,6 @@ from auditor import api
 from auditor.model.readiness import MARKS
 from auditor.reports import html, markdown, text
 from auditor.reports.common.readiness import COLUMNS, MEANINGS, SIGNS
-from auditor.reports.html import matrix
 from auditor.reports.markdown.readiness import MARK_SIGNS
 from auditor.runs.history import Names
 from tests import regenerate
@@ -47,7 +46,7 @@ def with_marks(marks, name=APP):
 @pytest.mark.parametrize("marks", [MARKS[:5], MARKS[1:]])
 def test_all_documents_show_the_same_marks(marks, tmp_path):
     report, signs = with_marks(marks), [SIGNS[mark] for mark in marks]
-    assert re.findall(r"<summary><b[^>]*>(.)", html_table(report)) == ["✓", *signs]
+    assert re.findall(r'"mark"><b[^>]*>(.)', html_table(report)) == ["✓", *signs]
     assert f"| app | not ready | ✅ 2 people | {' | '.join(map(MARK_SIGNS.get, marks))} |" in markdown.render(report)
     assert all(f"{sign} {title}" in text.render(report) for sign, title in zip(signs, COLUMNS.values(), strict=True))
 
@@ -85,28 +84,23 @@ def test_the_demo_states_what_is_ready_and_what_is_missing(demo):
 
 
 def test_no_other_summary_marks_a_prerequisite(demo):
-    sections = [*(section for section, _ in matrix.by_control(demo, {}).groups), *matrix.by_container(demo).sections]
-    assert not any(section.numbered for section in sections)
     assert 'data-section="1"' not in html.render(demo)
     assert f"| {demo.prerequisites['1'].title} |" not in markdown.render(demo)
 
 
-def test_a_row_with_a_pass_is_not_titled_with_its_risk(demo):
-    for _, lines in matrix.by_control(demo, dict.fromkeys(demo.controls, "risk")).groups:
-        assert all((row.title == "risk") != any(cell.status == "pass" for cell in row.cells) for row in lines)
-
-
 @pytest.mark.browser
-def test_a_cell_leads_to_its_finding(demo, browser, tmp_path):
+def test_a_mark_leads_to_its_problem(demo, browser, tmp_path):
     (tmp_path / "demo.html").write_bytes(api.render(demo, "html"))
     with Page(browser, tmp_path / "demo.html") as page:
         assert page.evaluate("document.querySelector('#readiness').getBoundingClientRect().bottom") < 700
-        page.page.locator("#readiness tr:has(th:text-is('pay'), bdi:text-is('pay')) summary").nth(1).click()
-        link = page.page.locator("#readiness [open] a").first
+        page.page.click("#readiness a[href='#service=pay']")
+        link = page.page.locator(".marks a").first
         target = link.get_attribute("href")
         link.click()
         page.page.locator(target).wait_for(state="visible")
 
+        page.page.click("#filtered button")
+        page.page.click(".toc a[href='#details']")
         page.page.click(".chip[data-status=pass]")
         titles = page.page.locator(".sheet:not([hidden]) h4").all_text_contents()
         assert titles

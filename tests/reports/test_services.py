@@ -94,7 +94,7 @@ def test_unread_administrators_make_the_count_a_lower_bound():
 def test_the_table_of_a_thousand_services_is_small():
     section = html.render(thousand()).partition('<section id="services"')[2].partition("</section>")[0]
     assert len(section) < 160_000
-    assert "my-org/app-0999: " in section
+    assert "app-0999: " in section
 
 
 @pytest.mark.parametrize("render", [markdown.render, html.render, text.render])
@@ -144,21 +144,12 @@ def shown_part(page, start):
     return shown, more
 
 
-def many(count=12):
+def many():
     """Return services whose paths differ only in the names of their jobs, and `my-org/other` with another path."""
-    entries = {f"my-org/app-{n:02}": people.service(1, 2, name=f"main/deploy-{n}") for n in range(count)}
+    entries = {f"my-org/app-{n:02}": people.service(1, 2, name=f"main/deploy-{n}") for n in range(12)}
     return people.report(
         entries | {"my-org/other": people.service(1, 2, trigger="on a tag", summary="A tag deploys it.")}
     )
-
-
-def test_the_page_shows_a_repeated_service_once_and_the_others_on_demand():
-    shown, more = shown_part(html.render(many()), '<section id="services"')
-    assert (shown.count('<li class="service '), more.count('<li class="service ')) == (2, 11)
-    assert '<ol class="track' not in more.partition("</section>")[0]
-    assert "A tag deploys it." in shown
-    assert "12 services share these steps: app-00 through <code>main/deploy-0</code>; app-01 through " in shown
-    assert "share these steps" not in html.render(many(1))
 
 
 def test_the_page_shows_a_repeated_gap_once_and_the_others_on_demand():

@@ -1,5 +1,5 @@
 """The report as one HTML file. It loads nothing from other addresses and can be read without JavaScript. With
-JavaScript, the page can be searched and filtered.
+JavaScript, the page can be searched, and filtered to one service (see `service_views` and `affected`).
 
 Long lists of findings, sources or repositories are loaded on demand (see `lazy_rows`).
 """
@@ -55,13 +55,14 @@ from auditor.reports.html import (
     diagram,
     fixes,
     history_chart,
-    matrix,
     pages,
     repeated_rows,
+    service_views,
     tables,
     templates,
     trend_chart,
 )
+from auditor.reports.html.affected import AffectedRows
 from auditor.reports.html.lazy_rows import LazyLists
 from auditor.reports.html.readiness_table import ReadinessTable
 from auditor.words import plural
@@ -71,7 +72,7 @@ presentation = Presentation("shortened", previous_run=True)
 BATCH = 100
 """Number of template parts that are written at a time."""
 SERVICE_ROWS = 5
-"""Number of diagrams, and of other entries about services, that a list shows at first."""
+"""Number of entries about services that a list shows at first."""
 TABLE_ROWS = 8
 """Number of rows that the table of services shows at first. They fit on a screen of 1440 by 900 pixels."""
 OPEN_QUESTIONS = 2
@@ -87,11 +88,17 @@ def pieces(report: Report) -> Iterator[str]:
     """Yield the page in pieces."""
     style, script = (
         "".join(files(__package__).joinpath(name).read_text(encoding="utf-8") for name in names)
-        for names in (("page.css", "summary.css", "readiness.css", "services.css"), ("inflate.js", "page.js"))
+        for names in (
+            ("page.css", "summary.css", "readiness.css", "services.css"),
+            ("inflate.js", "lists.js", "filters.js", "copying.js", "page.js"),
+        )
     )
     controls = pages.control_sections(report)
     service_rows = services.rows(report)
     entries = question_list.list_entries(report)
+    problems = fixes.arrange(report)
+    table = ReadinessTable(report, service_rows, problems.of_result)
+    affected = AffectedRows(report, [line.row for line in table.lines])
     page = _environment(report).get_template("page.html.j2")
     written = page.stream(
         report=report,
@@ -122,13 +129,13 @@ def pieces(report: Report) -> Iterator[str]:
         labels=_list_labels(entries),
         linked_controls={page.control.id for page in controls},
         groups=pages.chapters(report, controls),
-        problems=fixes.arrange(report),
-        ready=ReadinessTable(report, service_rows),
-        matrix=matrix.by_control(report, {page.control.id: page.title for page in controls})
-        if len(report.containers) <= matrix.COLUMNS
-        else None,
-        containers=matrix.by_container(report) if len(report.containers) > matrix.COLUMNS else None,
-        index=[one_line(name) for name in pages.container_index(report)],
+        problems=problems,
+        ready=table,
+        views=list(service_views.list_views(report, table.lines, service_rows, affected.containers)),
+        groups_of=affected.format_groups,
+        groups_of_question=affected.format_question,
+        index=[(line.label, affected.groups[line.row.name]) for line in table.lines],
+        repository_urls=pages.list_repository_urls(report),
         facets=pages.filters(report),
         sources=list(report.sources.items()),
         gaps=repeated_rows.gap_table(report, pages.ROWS),
@@ -169,7 +176,9 @@ def _environment(report: Report) -> jinja2.Environment:
         address=lambda at: shared.page_url(report, at),
         subject_of=pages.subject,
         short_place=lambda at: diagram.short_location(report, at),
-        describe_fix=lambda edit: fixes.describe(report, edit),
+        format_waive=lambda problem: fixes.format_waive(report, problem),
+        result_anchor=pages.anchor,
+        view_anchor=service_views.anchor,
         list_edits=outline.list_edits,
         diagram=diagram,
         hold=LazyLists(),
@@ -207,7 +216,7 @@ def _environment(report: Report) -> jinja2.Environment:
     )
     environment.filters.update(
         moment=format_time,
-        first_sentence=fixes.first_sentence,
+        describe_fix=lambda edit: fixes.describe(report, edit),
         plural=plural,
         one_line=one_line,
         blocks=split_code,

@@ -2,13 +2,11 @@
 
 from typing import NamedTuple
 
-from msgspec.structs import replace
-
+from auditor.analysis import saved_commands
 from auditor.model.control import Key
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import outline, priorities, repeated, shared
-from auditor.reports.common.problem_parts import split_sentences
 from auditor.reports.common.problems import Problem, count_problems, list_due_problems
 from auditor.reports.html import pages
 from auditor.words import plural
@@ -37,14 +35,11 @@ class Problems(NamedTuple):
 
     shown: list[Problem]
     first: set[int]
-    """Numbers of the problems that show their location and fix before they are opened."""
+    """Numbers of the problems that are open."""
     more: list[Problem]
     """Problems that are loaded on demand."""
     total: int
-    omitted: str
-    """Sentence about the problems that only repeat others."""
-    numbers: dict[Key, int]
-    """Result -> number of its problem, if the page lists it."""
+    of_result: dict[Key, Problem]
     repeats: dict[int, str]
     """Number of a problem -> sentence about the other repositories that have its first finding."""
 
@@ -60,10 +55,12 @@ class Problems(NamedTuple):
 
 def arrange(report: Report) -> Problems:
     """Return the problems in their order, but begin with the three worst certain ones. The visible ones extend to the
-    last that is critical or a step of a plan, within the rows of a table. Advice is loaded on demand."""
+    last that is critical or a step of a plan, within the rows of a table. The others are loaded on demand.
+    They include those that repeat a finding in many repositories, because the view of a service needs its own."""
     problems = list_due_problems(report)
     outlines = outline.outline(report, problems)
     listed = [each.problem for each in outlines]
+    distinct = {each.number for each in listed}
     worst = {each.number for each in priorities.select_first([each for each in listed if each.enforced])}
     listed.sort(key=lambda problem: problem.number not in worst)
     entries = [problem for problem in listed[: pages.ROWS] if problem.enforced]
@@ -72,11 +69,10 @@ def arrange(report: Report) -> Problems:
     return Problems(
         shown=listed[:visible],
         first={problem.number for problem in entries[: priorities.FIRST]},
-        more=listed[visible:],
+        more=[*listed[visible:], *(each for each in problems if each.number not in distinct)],
         repeats={each.problem.number: _describe_repeats(report, each) for each in outlines},
         total=count_problems(problems),
-        omitted=outline.describe_omitted(count) if (count := len(problems) - len(listed)) else "",
-        numbers={result.key: problem.number for problem in listed for result in problem.results},
+        of_result={result.key: problem for problem in problems for result in problem.results},
     )
 
 
@@ -86,17 +82,17 @@ def _describe_repeats(report: Report, listed: outline.Outline) -> str:
     return repeated.describe(report, same) if repeated.is_widespread(report, same) else ""
 
 
-def first_sentence(fix: str) -> str:
-    """Return the first instruction of a fix."""
-    return split_sentences(fix)[0]
+def format_waive(report: Report, problem: Problem) -> str:
+    """Return the command that waives a problem. It contains the ID, because numbers change."""
+    if report.saved_as:
+        return saved_commands.format_waive(report.saved_as, problem.id)
+    return f"auditor waive {problem.id} {saved_commands.TERMS}"
 
 
 def describe(report: Report, edit: Problem) -> Fix:
     """Return what the page shows of an edit."""
     example = edit.example.strip("\n")
     source = pages.locate(report, edit.result, edit.finding)
-    if source.live:  # the key of a recorded response is not what the reader edits
-        source = replace(source, key="")
 
     def locate(result: Result) -> tuple[Result, str, str]:
         place = shared.location(report, result.findings[0]) if result.findings else ""

@@ -1,6 +1,7 @@
-// Text that held.py compressed: DEFLATE (RFC 1951) in Base64.  Browsers have a decompressor too, but one that answers later, when a page may be on paper already.
+"use strict"; // this is the first file of the script
+
+// Text that lazy_rows.py compressed: DEFLATE (RFC 1951) in Base64.  Browsers have a decompressor too, but one that answers later, when a page may be on paper already.
 function inflate(text) {
-  "use strict";
   const data = Uint8Array.from(atob(text), (sign) => sign.charCodeAt(0));
   let out = new Uint8Array(data.length * 16);
   let end = 0;

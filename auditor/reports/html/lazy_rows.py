@@ -6,14 +6,14 @@ and inflate.js decompresses them. Without JavaScript, one line for each result i
 
 import base64
 import zlib
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable
 from typing import Any
 
 from markupsafe import Markup
 
 from auditor.reports.common.words import one_line
 from auditor.reports.html.pages import ResultRow, subject
-from auditor.reports.html.service_paths import Entry
+from auditor.reports.html.service_views import View, anchor
 
 MOST_CHARACTERS = {
     "results": 2_300_000,
@@ -21,7 +21,7 @@ MOST_CHARACTERS = {
     "sources": 400_000,
     "services": 200_000,
     "readiness": 100_000,
-    "problems": 100_000,
+    "problems": 200_000,
     "containers": 100_000,
 }
 """Type of list -> maximum number of characters on the page that are not compressed."""
@@ -58,13 +58,13 @@ class LazyLists:
         text = Markup().join(map(row, entries))
         return (text, Markup()) if self.fits(list_type, text) else (Markup(), self.compress(text))
 
-    def services(self, entries: Sequence[Entry], render: Callable[[Entry], Markup]) -> tuple[Markup, Markup]:
-        """Return the same for services. Without JavaScript, compressed services have only their number."""
-        text = Markup().join(map(render, entries))
+    def services(self, views: list[View], render: Callable[[View], Markup]) -> tuple[Markup, Markup]:
+        """Return the same for services. Without JavaScript, compressed services have only their number of people."""
+        text = Markup().join(map(render, views))
         if self.fits("services", text):
             return text, Markup()
         line = Markup('<li id="{}">{}: {}</li>')
-        lines = (line.format(each.anchor, one_line(each.row.name), each.row.number) for each in entries)
+        lines = (line.format(anchor(each.line), each.line.label, each.line.people) for each in views)
         return Markup().join(lines), self.compress(text)
 
     def fits(self, list_type: str, text: str) -> bool:

@@ -1,5 +1,6 @@
 """Data for the templates of the HTML report: findings with all details, other results by name, and the filters."""
 
+import re
 from collections.abc import Iterator
 from itertools import chain, groupby, islice
 from typing import Any
@@ -8,8 +9,10 @@ import msgspec
 from markupsafe import Markup, escape
 
 from auditor.model.control import SEVERITIES
+from auditor.model.facts.deliveries import name_delivery
+from auditor.model.ids import container_of
 from auditor.model.place import At
-from auditor.model.record import ORGANIZATION, Record
+from auditor.model.record import Record
 from auditor.model.report import Finding, Report, Result, WaiverLine
 from auditor.reports.common import first_steps, repeated, shared, view
 from auditor.reports.common.words import ALL_STATUSES, CONFIRMED, KNOWN, escape_controls, one_line
@@ -25,6 +28,8 @@ LISTED_BY_NAME = ("pass", "not_applicable")
 LATER = "later"
 """Chapter with less urgent controls."""
 LATER_STATUSES = ("fail", "error", "unknown")
+_ITEM_OF_LIST = re.compile(r"^items\[\d+\]\.?")
+_REPOSITORY_PAGE = re.compile(r"https?://[^/]+/([^/?#]+/[^/?#]+)")
 
 
 class FindingGroup(Record, frozen=True, kw_only=True):
@@ -36,7 +41,9 @@ class FindingGroup(Record, frozen=True, kw_only=True):
     page: str
     """URL of the line or the setting. Empty if there is none."""
     key: str
-    """Key in the file or response. Empty if there is none."""
+    """Key in the file or the Kubernetes object. Empty if there is none."""
+    object_name: str
+    """The Kubernetes object in a running cluster. Empty if there is none, or if it is not known."""
     live: bool
     """Whether the evidence is a recorded response of a server."""
     messages: list[str] = []
@@ -50,8 +57,6 @@ class ResultRow(Record, frozen=True, kw_only=True):
 
     id: str
     result: Result
-    inside: int
-    """Number of its container."""
     risk: str
     """Risk, if it differs from the headline of the control."""
     message: str
@@ -77,8 +82,6 @@ class NameList(Record, frozen=True, kw_only=True):
     count: int
     text: str
     """One resource on each line."""
-    runs: str
-    """Number of the container of each line. `3x2 5` stands for two lines of container 3 and one line of container 5."""
 
 
 class ControlSection(Record, frozen=True, kw_only=True):
@@ -100,11 +103,6 @@ class ControlSection(Record, frozen=True, kw_only=True):
     """Framework and clause on each line, for the filters."""
 
 
-def container_index(report: Report) -> dict[str, int]:
-    """Return the number of each container. The organization is the last one."""
-    return {name: number for number, name in enumerate(dict.fromkeys([*report.containers, ORGANIZATION]))}
-
-
 def anchor(result: Result) -> str:
     """Return the anchor of a result, which is the same in every report."""
     return f"r-{result.identity[:12]}"
@@ -117,14 +115,13 @@ def subject(result: Result) -> str:
 
 def control_sections(report: Report) -> list[ControlSection]:
     """Return the sections of all evaluated controls, worst first."""
-    index = container_index(report)
     sections = []
     for control in view.evaluated_controls(report):
         detailed = [result for result in control.results if result.status not in LISTED_BY_NAME]
         worst = [each for each in (*control.results, *control.shown_elsewhere) if each.status == control.status]
         title = view.headline(report, worst)
         groups = repeated.group(report, detailed)
-        items = _result_rows(report, groups, index, title)
+        items = _result_rows(report, groups, title)
         show_fix = any(
             control.definition.fix in shared.fixes(report, result)
             for result in detailed
@@ -132,11 +129,9 @@ def control_sections(report: Report) -> list[ControlSection]:
         )
         listed_results = sorted(
             (r for r in control.results if r.status in LISTED_BY_NAME),
-            key=lambda r: (r.status != "pass", r.aspect, index.get(r.container, -1), r.subject),
+            key=lambda r: (r.status != "pass", r.aspect, r.container, r.subject),
         )
-        names = [
-            _name_list(list(group), index) for _, group in groupby(listed_results, key=lambda r: (r.status, r.aspect))
-        ]
+        names = [_name_list(list(group)) for _, group in groupby(listed_results, key=lambda r: (r.status, r.aspect))]
         titles = [
             (view.framework_title(report, key).partition(" (")[0], clauses)
             for key, clauses in control.definition.frameworks.items()
@@ -163,14 +158,14 @@ def control_sections(report: Report) -> list[ControlSection]:
     return sections
 
 
-def _result_rows(report: Report, groups: list[list[Result]], index: dict[str, int], title: str) -> Iterator[ResultRow]:
+def _result_rows(report: Report, groups: list[list[Result]], title: str) -> Iterator[ResultRow]:
     """Yield the rows below the headline `title`: the first result of each group, then the results that repeat them.
     Repeated causes are replaced by a reference to the first result with them."""
     first_items: dict[tuple[shared.Cause, ...], tuple[str, str]] = {}
     fixes: set[str] = set()
     for same in chain(groups, ([result] for group in groups for result in group[1:])):
         result = same[0]
-        item = _result_row(report, result, index, title, fixes)
+        item = _result_row(report, result, title, fixes)
         if len(same) > 1:
             item = msgspec.structs.replace(item, others=repeated.describe(report, same))
         same_cause_as = (
@@ -179,7 +174,7 @@ def _result_rows(report: Report, groups: list[list[Result]], index: dict[str, in
         yield msgspec.structs.replace(item, same_cause_as=same_cause_as) if same_cause_as[0] != item.id else item
 
 
-def _result_row(report: Report, result: Result, index: dict[str, int], title: str, fixes: set[str]) -> ResultRow:
+def _result_row(report: Report, result: Result, title: str, fixes: set[str]) -> ResultRow:
     """Return the row of a result. `fixes` contains the fixes of earlier results."""
     causes = shared.unknown_reasons(report, result)
     message, location = (causes[0].reason, causes[0].location) if causes else ("", "")
@@ -189,7 +184,6 @@ def _result_row(report: Report, result: Result, index: dict[str, int], title: st
     return ResultRow(
         id=anchor(result),
         result=result,
-        inside=index.get(result.container, -1),
         risk="" if risk == title else risk,
         message=message,
         place=location,
@@ -219,24 +213,39 @@ def _finding_groups(report: Report, result: Result, earlier_fixes: set[str]) -> 
 
 def locate(report: Report, result: Result, finding: Finding) -> FindingGroup:
     """Return the location of a finding of a result."""
-    at = finding.at
+    at, live = finding.at, shared.is_live(report, finding.at)
+    key = shared.key_path(at)
+    if live:  # the reader sees the object or the page, not the recorded response
+        key = _ITEM_OF_LIST.sub("", key) if finding.object_id else ""
     return FindingGroup(
         at=at,
         place=shared.location(report, finding),
         page=shared.page_url(report, at) or shared.checkout_url(report, at, result.container),
-        key=shared.key_path(at),
-        live=shared.is_live(report, at),
+        key=key,
+        object_name=_name_object(report, finding.object_id) if finding.object_id else "",
+        live=live,
     )
 
 
-def _name_list(results: list[Result], index: dict[str, int]) -> NameList:
+def _name_object(report: Report, identity: str) -> str:
+    """Return `Deployment prod/pay in cluster production` for the ID of a Kubernetes object."""
+    cluster = container_of(identity, report.containers)
+    within = identity.removeprefix(f"{cluster}/")
+    *namespace, kind, name = (name_delivery(within) or within).split("/")
+    return one_line(f"{kind} {'/'.join([*namespace, name])} in cluster {cluster}")
+
+
+def list_repository_urls(report: Report) -> dict[str, str]:
+    """Return the URL of each repository that a source or the checkout names, by its ID in lowercase."""
+    urls = [source.page for source in report.sources.values() if source.collector == "github"]
+    urls += [report.checkout.uri] if report.checkout else []
+    return {found[1].lower(): shared.web_url(found[0]) for found in filter(None, map(_REPOSITORY_PAGE.match, urls))}
+
+
+def _name_list(results: list[Result]) -> NameList:
     """Return the results of one status and aspect as a list of names."""
     lines = [shared.resource_label(r, subject(r)) for r in results]
-    runs = [(number, len(list(run))) for number, run in groupby(index.get(r.container, -1) for r in results)]
-    text = " ".join(f"{number}x{length}" if length > 1 else str(number) for number, length in runs)
-    return NameList(
-        status=results[0].status, aspect=results[0].aspect, count=len(results), text="\n".join(lines), runs=text
-    )
+    return NameList(status=results[0].status, aspect=results[0].aspect, count=len(results), text="\n".join(lines))
 
 
 def chapters(report: Report, sections: list[ControlSection]) -> list[tuple[str, str, list[ControlSection]]]:

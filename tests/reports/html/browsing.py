@@ -1,6 +1,11 @@
-"""Opens HTML reports in headless Chromium, for browser tests."""
+"""Opens HTML reports in headless Chromium or Firefox, for browser tests."""
 
-from collections.abc import Iterator
+import contextlib
+import json
+import re
+import subprocess
+import urllib.request
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any, Self
 
@@ -19,6 +24,31 @@ def browsers() -> Iterator[Any]:
         running = playwright.chromium.launch(executable_path=program, args=["--no-sandbox"])
         yield running
         running.close()
+
+
+@contextlib.contextmanager
+def firefox_session(folder: Path) -> Iterator[Callable[[str, object], Any]]:
+    """Start Firefox, and yield a function that sends it a WebDriver command. The log is written to `folder`."""
+    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+    firefox = tool("firefox")
+    command = [tool("geckodriver"), "--host", "127.0.0.1", "--port", "0", "--websocket-port", "0"]
+    with (folder / "geckodriver.log").open("w") as log:
+        driver = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=log, text=True)
+    with driver, contextlib.ExitStack() as cleanup:
+        cleanup.callback(driver.terminate)
+        address = re.search(r"127\.0\.0\.1:\d+", driver.stdout.readline())[0]
+
+        def request(path: str, body: object, method: str = "POST") -> Any:
+            headers = {"Content-Type": "application/json"}
+            sent = urllib.request.Request(f"http://{address}{path}", json.dumps(body).encode(), headers, method=method)
+            with opener.open(sent) as response:
+                return json.load(response)["value"]
+
+        options = {"binary": str(firefox.resolve()), "args": ["-headless"], "log": {"level": "fatal"}}
+        wanted = {"moz:firefoxOptions": options, "timeouts": {"script": 600_000}}
+        session = f"/session/{request('/session', {'capabilities': {'alwaysMatch': wanted}})['sessionId']}"
+        cleanup.callback(request, session, {}, "DELETE")
+        yield lambda name, body: request(f"{session}/{name}", body)
 
 
 class Page:

@@ -14,7 +14,7 @@ from auditor.model.evidence import Unsupported
 from auditor.model.report import Finding, Reason
 from auditor.reports import html
 from auditor.reports.common import view
-from auditor.reports.html import lazy_rows, matrix, pages, tables
+from auditor.reports.html import lazy_rows, pages, tables
 from tests.reports import minimal, sample
 from tests.reports.html.reading import Reader
 
@@ -90,26 +90,6 @@ def test_clauses_list_their_controls() -> None:
     assert ("duties.changes_reviewed", "supports", None) in clauses["CC6.3"].controls
     assert [c.id for c in by_title["CIS Software Supply Chain Security Guide"]] == ["1.1.3", "4.3.1", "5.1.7", "5.2.3"]
     assert "slsa-1.2" in by_title
-
-
-def test_overview_depends_on_the_number_of_containers() -> None:
-    """A few containers are columns. Many are rows, worst first, and those without findings are listed separately."""
-    few = matrix.by_control(sample.report(), {})
-    assert few.columns == [sample.SHOP, sample.PAY, sample.CLUSTER, "organization"]
-    assert sum(len(rows) for _, rows in few.groups) == 13
-    report = sample.many(60)
-    many = matrix.by_container(report)
-    assert len(many.lines) + len(many.clean) == 60
-    assert [line.critical for line in many.lines] == sorted((line.critical for line in many.lines), reverse=True)
-    assert sum(line.failed for line in many.lines) == report.summary["fail"]
-
-
-def test_name_lists_match_their_containers() -> None:
-    """The runs of a list describe exactly its lines."""
-    for page in pages.control_sections(sample.many(30)):
-        for names in page.names:
-            lengths = [int(run.partition("x")[2] or 1) for run in names.runs.split()]
-            assert sum(lengths) == names.count == len(names.text.split("\n"))
 
 
 def test_links_to_results_are_permanent() -> None:

@@ -54,8 +54,10 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_no_messages_or_requests(browser: Any, folder: Path, name: str, scheme: str) -> None:
     """No page writes to the console, opens a dialog or loads anything else."""
-    page = Page(browser, folder / f"{name}.html", color_scheme=scheme)
+    page = Page(browser, folder / f"{name}.html", "#details", color_scheme=scheme)
     page.page.locator(".chip").first.click()
+    page.page.select_option("select[name=service]", index=1)
+    page.page.wait_for_selector(".view")
     assert page.messages == []
     page.context.close()
 
@@ -67,6 +69,9 @@ def test_page_fits_the_screen(browser: Any, folder: Path, name: str, width: int)
     page = Page(browser, folder / f"{name}.html", viewport={"width": width, "height": 844})
     page.evaluate("for (const d of document.querySelectorAll('details')) d.open = true")
     assert page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
+    page.page.select_option("select[name=service]", index=1)
+    page.page.wait_for_selector(".view")
+    assert page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
     page.context.close()
 
 
@@ -74,11 +79,14 @@ def test_page_fits_the_screen(browser: Any, folder: Path, name: str, width: int)
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_contrast(browser: Any, folder: Path, scheme: str, name: str) -> None:
     """In both themes, every text has a contrast of at least 4.5 to 1. The themes differ."""
-    page = Page(browser, folder / f"{name}.html", color_scheme=scheme)
+    page = Page(browser, folder / f"{name}.html", "#details", color_scheme=scheme)
     page.page.locator(".chip").first.click()
     assert page.evaluate(CONTRAST) == {}
     page.page.locator(".chip").first.click()
     page.evaluate("for (const d of document.querySelectorAll('details')) d.open = true")
+    assert page.evaluate(CONTRAST) == {}
+    page.page.select_option("select[name=service]", index=1)
+    page.page.wait_for_selector(".view")
     assert page.evaluate(CONTRAST) == {}
     dark = page.evaluate("Number(getComputedStyle(document.body).backgroundColor.match(/[0-9]+/)[0]) < 128")
     assert dark == (scheme == "dark")
@@ -86,20 +94,11 @@ def test_contrast(browser: Any, folder: Path, scheme: str, name: str) -> None:
 
 
 def test_long_lists_are_loaded_on_demand(browser: Any, folder: Path) -> None:
-    """A single repository can also be shown."""
-    page = Page(browser, folder / "many.html", "#overview")
-    assert page.evaluate("document.querySelectorAll('*').length") < 12_000  # with the first rows of each list
-    before = page.count("#overview tr[data-in]")
-    page.page.locator("#overview button.more").click()
-    assert page.count("#overview tr[data-in]") == before + 100
-    name = page.page.locator("#overview tr[data-in] button").nth(50)
-    failed = int(page.page.locator("#overview tr[data-in]").nth(50).locator("td").nth(1).inner_text())
-    name.click()
-    page.page.locator("[data-status=fail]").click()
-    assert page.count("#overview tr[data-in]") == 1
-    page.evaluate("for (const sheet of document.querySelectorAll('.sheet')) sheet.open = true")
-    assert page.count(".item") == failed
-    page.context.close()
+    with Page(browser, folder / "many.html") as page:
+        assert page.evaluate("document.querySelectorAll('*').length") < 12_000  # with the first rows of each list
+        before = page.count(".causes > li")
+        page.page.locator("#fixes button.more").click()
+        assert page.count(".causes > li") == before + 100
 
 
 def test_without_javascript(browser: Any, folder: Path) -> None:
@@ -136,15 +135,17 @@ def test_keyboard_navigation(browser: Any, folder: Path) -> None:
 @pytest.mark.parametrize("script", [True, False])
 def test_all_paths_open_with_the_keyboard(browser: Any, folder: Path, script: bool) -> None:
     with Page(browser, folder / "paths.html", java_script_enabled=script) as page:
-        page.page.locator("#services summary").first.press("Enter")
-        assert (page.count("ol.track"), page.count(".path")) == (4, 0)
+        page.page.locator("#readiness th a").first.press("Enter")
+        page.page.wait_for_selector(".view")
+        tracks = page.count("ol.track")
+        assert (tracks, page.count(".path")) == (1 if script else 4, 0)
         page.page.locator(".all > summary").first.press("Enter")
-        assert page.count("ol.track") == 5
+        assert page.count("ol.track") == tracks + 1
 
 
 def test_symbol_of_a_step_leads_to_its_source(browser: Any, folder: Path) -> None:
     with Page(browser, folder / "paths.html") as page:
-        page.page.locator(".opener").first.click()
+        page.page.locator("#readiness th a").first.click()
         box = page.page.locator("ol.track > li > svg").nth(2).bounding_box()
         page.page.mouse.click(box["x"] + box["width"] / 2, box["y"] + box["height"] / 2)
         page.page.locator("#s-prod").wait_for(state="visible")
@@ -156,14 +157,13 @@ def test_text_to_paste_can_be_copied(browser: Any, tmp_path: Path) -> None:
     report = minimal.make([minimal.result("branches.no_bypass", "fail", findings=[finding])])
     path.write_text(html.render(report), encoding="utf-8")
     with Page(browser, path, permissions=["clipboard-read", "clipboard-write"]) as page:
-        page.page.locator(".causes summary").click()
         page.page.get_by_role("button", name="Copy").click()
         page.page.get_by_role("button", name="Copied").wait_for()
         assert page.evaluate("navigator.clipboard.readText()") == "a:\n  b: c\n"
 
 
 def test_name_of_a_family_filters_the_controls(browser: Any, folder: Path) -> None:
-    with Page(browser, folder / "sample.html") as page:
+    with Page(browser, folder / "sample.html", "#details") as page:
         page.page.locator("a[data-section=duties]").click()
         assert page.evaluate("location.hash") == "#section=duties"
         assert page.count(".sheet") == page.count(".sheet[data-sec=duties]") > 0
@@ -184,8 +184,8 @@ def test_less_urgent_controls_are_folded(browser: Any, tmp_path: Path) -> None:
 
 def test_link_opens_a_problem_that_is_loaded_on_demand(browser: Any, tmp_path: Path) -> None:
     report, path = sample.report(), tmp_path / "report.html"
-    last = fixes.arrange(report).more[-1].number
+    last = fixes.arrange(report).more[-1]
     path.write_text(html.render(report), encoding="utf-8")
-    with Page(browser, path, f"#p-{last}") as page:
-        assert page.count(f"#p-{last}") == 1
-        assert page.page.locator(".causes .number").all_inner_texts() == [str(n + 1) for n in range(last)]
+    with Page(browser, path, f"#{last.id}") as page:
+        assert page.count(f"#{last.id}") == 1
+        assert page.page.locator(".causes .number").all_inner_texts() == [str(n + 1) for n in range(last.number)]

@@ -1,7 +1,6 @@
 """The paths of services that Argo CD deploys from one branch name the delivery of each service."""
 
 import re
-from pathlib import Path
 
 import pytest
 from msgspec import UNSET
@@ -11,7 +10,6 @@ from auditor.model.report import Report
 from auditor.reports import html
 from tests import auditing
 from tests.helpers.repositories import git
-from tests.reports.html.browsing import Page, browsers
 
 SCOPE = 'scope: {production: {namespaces: [prod], images: ["ghcr.io/acme/*"]}}\n'
 APPLICATION = """\
@@ -55,27 +53,23 @@ def without_deliveries(report: Report) -> Report:
     return replace(report, readiness=report.readiness.with_rows(lambda row: replace(row, deliveries=UNSET)))
 
 
-def paths(report: Report) -> str:
-    """Return the text of the section with the paths."""
+def list_views(report: Report) -> list[str]:
+    """Return the text of the view of each service."""
     section = html.render(report).partition('<section id="services"')[2].partition("</section>")[0]
-    return re.sub("<[^>]*>", "", section)
+    return [re.sub("<[^>]*>", "", view) for view in section.split('<li class="view"')[1:]]
 
 
-def test_shared_diagram_names_the_delivery_of_each_service(report: Report) -> None:
-    assert "api through api-prod (Argo CD); mail through mail-prod (Argo CD)." in paths(report)
+def test_view_names_the_delivery_of_its_own_service(report: Report) -> None:
+    named = [set(re.findall(r"(\w+)-prod \(Argo CD\)", view)) for view in list_views(report)]
+    assert named == [{row.name.rpartition(":")[2]} for row in report.readiness.shown]
+    assert len(named) == 2
 
 
 def test_unknown_delivery_is_not_replaced_by_that_of_another_service(report: Report) -> None:
-    text = paths(without_deliveries(report))
-    assert "api, mail through Argo CD." in text
-    assert "api-prod" not in text
+    for view in list_views(without_deliveries(report)):
+        assert "Argo CD" in view
+        assert "-prod (Argo CD)" not in view
 
 
-@pytest.mark.browser
-def test_row_opens_the_path_through_its_own_delivery(report: Report, tmp_path: Path) -> None:
-    (tmp_path / "report.html").write_text(html.render(report), encoding="utf-8")
-    for browser in browsers():
-        with Page(browser, tmp_path / "report.html") as page:
-            for name in ("mail", "api"):
-                page.page.locator(".opener", has_text=name).click()
-                assert page.page.locator(".opened .job b").first.inner_text() == f"{name}-prod (Argo CD)"
+def test_only_the_first_service_of_a_repository_lists_all_paths(report: Report) -> None:
+    assert ["For all paths of this repository, see " in view for view in list_views(report)] == [False, True]

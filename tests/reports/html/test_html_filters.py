@@ -66,7 +66,7 @@ def headlines(report: Report) -> dict[str, str]:
 
 def searched_text(report: Report, result: Result, title: str) -> str:
     """Return the text that the search uses: control and resource, and for findings and unknown results also messages,
-    reasons and locations."""
+    reasons, locations and fixes."""
     words = [result.control, title, "All resources" if result.subject == "*" else result.subject]
     if result.status not in ("pass", "not_applicable"):
         words += [
@@ -74,6 +74,7 @@ def searched_text(report: Report, result: Result, title: str) -> str:
             for finding in result.findings
             for part in (finding.message, shared.headline(report, result), shared.location(report, finding))
         ]
+        words += shared.specific_fixes(result)
         words += [part for cause in shared.unknown_reasons(report, result) for part in (cause.text, cause.location)]
     return " ".join(words).replace("`", "").lower()
 
@@ -88,7 +89,6 @@ def expected(report: Report, want: dict[str, str]) -> tuple[int, int]:
             result.status in want.get("status", ",".join(STATUSES)).split(",")
             and SEVERITIES.index(control.severity) >= SEVERITIES.index(want.get("severity", "low"))  # type: ignore[arg-type]
             and want.get("section", view.section_of(report, control)) == view.section_of(report, control)
-            and want.get("in", result.container) == result.container
             and (not framework or (framework in control.frameworks and (not clause or clause in control.frameworks[framework])))
             and all(word in searched_text(report, result, titles[result.control]) for word in want.get("q", "").lower().split())
         ):  # fmt: skip
@@ -118,8 +118,6 @@ def choose(page: Page, want: dict[str, str]) -> None:
     for field in ("severity", "section", "framework"):
         if field in want:
             page.page.locator(f"select[name={field}]").select_option(want[field])
-    if "in" in want:
-        page.page.locator("select[name=in]").select_option(label=want["in"])
     if "q" in want:
         write(page, want["q"])
 
@@ -128,13 +126,13 @@ def check(page: Page, report: Report, want: dict[str, str]) -> None:
     from playwright.sync_api import expect
 
     expected_counts = expected(report, want)
-    expect(page.page.locator("form [role=status]")).to_have_text(summary(expected_counts), timeout=60_000)
+    expect(page.page.locator(".hits")).to_have_text(summary(expected_counts), timeout=60_000)
     assert tuple(page.evaluate(SHOWN)) == expected_counts, want
     assert page.count("#none") == (expected_counts == (0, 0)), want
 
 
 def wants(report: Report, field: str) -> list[dict[str, str]]:
-    """Return every value of a filter. For a thousand repositories, return only the first, a middle and the last one."""
+    """Return every value of a filter."""
     failed = next(r for r in shared.worst_first(report) if r.findings)
     place = shared.location(report, failed.findings[0])
     texts = [
@@ -146,30 +144,28 @@ def wants(report: Report, field: str) -> list[dict[str, str]]:
         f"{failed.control} {failed.container}",
         "nothing like this",
     ]
-    names = list(dict.fromkeys(result.container for result in report.results))
     frameworks = {key: clauses for control in report.controls.values() for key, clauses in control.frameworks.items()}
     choices = {
         "q": texts,
         "status": [*(s for s in STATUSES if report.summary[s]), "fail,unknown"],
         "severity": list(SEVERITIES[1:]),
         "section": [section.key for section in view.sections(report) if section.controls],
-        "in": names if len(names) < 10 else [names[0], names[len(names) // 2], names[-1]],
         "framework": [value for key, clauses in frameworks.items() for value in (f"{key}/", f"{key}/{clauses[0]}")],
     }
     return [{field: value} for value in choices[field]]
 
 
-@pytest.mark.parametrize("field", ["q", "status", "severity", "section", "in", "framework"])
+@pytest.mark.parametrize("field", ["q", "status", "severity", "section", "framework"])
 def test_each_filter_matches_the_report(browser: Any, rendered: tuple[Report, Path], field: str) -> None:
     """The visible results and their number match the report, including results that are not loaded yet. One button
     resets the filter."""
     report, path = rendered
-    with Page(browser, path) as page:
+    with Page(browser, path, "#details") as page:
         for want in wants(report, field):
             choose(page, want)
             check(page, report, want)
             page.page.locator("button[type=reset]").click()
-            assert page.evaluate("location.hash + document.querySelector('form [role=status]').textContent") == ""
+            assert page.evaluate("location.hash + document.querySelector('.hits').textContent") == ""
         assert page.evaluate(SHOWN) == [len(report.results), len({result.control for result in report.results})]
 
 
@@ -183,30 +179,29 @@ def test_filters_can_be_combined_and_shared(browser: Any, rendered: tuple[Report
         "status": "fail,pass",
         "severity": control.severity,
         "section": view.section_of(report, control),
-        "in": failed.container,
     }
-    with Page(browser, path) as page:
+    with Page(browser, path, "#details") as page:
         choose(page, want)
         check(page, report, want)
         fragment = page.evaluate("location.hash")
         assert fragment == "#" + urlencode({"status": want["status"]} | want)
     with Page(browser, path, fragment) as page:
         check(page, report, want)
-        assert page.evaluate("document.querySelector('form').getBoundingClientRect().top") < 200
+        assert page.page.locator("#filtered").inner_text().startswith('Status fail,pass, Search "prod", Severity ')
 
 
 def test_back_button_undoes_a_filter(browser: Any, rendered: tuple[Report, Path]) -> None:
     """Each filter and each complete search text is one step. So is a link to a hidden result."""
     report, path = rendered
     steps = [{"status": "pass"}, {"status": "pass", "q": "prod"}]
-    with Page(browser, path) as page:
+    with Page(browser, path, "#details") as page:
         choose(page, steps[0])
         check(page, report, steps[0])
         for text in ("p", "pro", "prod"):
             write(page, text)
             check(page, report, steps[0] | {"q": text})
-        page.page.locator(".causes summary").first.click()
-        worst = page.page.locator(".resolved a").first
+        page.page.locator(".resolved summary").first.click()
+        worst = page.page.locator(".resolved li a").first
         worst.click()
         assert page.count(worst.get_attribute("href")) == 1
         for want in reversed(steps):

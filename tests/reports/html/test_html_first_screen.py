@@ -48,40 +48,49 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 @pytest.mark.parametrize("name", ["demo", "one", "many", "one-column"])
 def test_table_and_three_problems_need_no_scrolling(browser: Any, folder: Path, name: str, script: bool) -> None:
     with Page(browser, folder / f"{name}.html", viewport=LAPTOP, java_script_enabled=script) as page:
-        assert page.count(".brief") == 3
-        for part in (page.page.locator("#readiness"), page.page.locator(".brief").last):
+        assert page.count(".remedy") == 3
+        for part in (page.page.locator("#readiness"), page.page.locator(".remedy > .todo >> visible=true").last):
             box = part.bounding_box()
             assert box["y"] + box["height"] <= LAPTOP["height"]
         assert page.page.locator("body").bounding_box()["height"] < 4 * LAPTOP["height"]
 
 
-def test_row_opens_and_closes_the_shared_diagram_with_its_own_job(browser: Any, folder: Path) -> None:
+def test_whole_row_leads_to_the_path_with_its_own_job(browser: Any, folder: Path) -> None:
     with Page(browser, folder / "many.html") as page:
-        assert (page.page.locator("#services .service").count(), page.count(".track")) == (1, 0)
-        page.page.click("#readiness button.more")
-        opener = page.page.locator(".opener", has_text="app-042")
-        opener.press("Enter")
-        assert (opener.get_attribute("aria-expanded"), page.count(".opened .track svg")) == ("true", 5)
-        assert page.page.locator(".opened .job b").inner_text() == "deploy-42"
-
-        page.page.locator("#readiness tbody .state").first.click()
-        assert page.page.locator(".opened .job b >> visible=true").all_inner_texts() == ["deploy-0"]
-        assert opener.get_attribute("aria-expanded") == "false"
-        page.page.locator(".opener").first.click()
         assert page.count(".track") == 0
+        page.page.click("#readiness button.more")
+        page.page.locator("#readiness tr", has_text="app-042").click()
+        page.page.wait_for_selector(".view")
+        assert page.page.locator(".job b >> visible=true").all_inner_texts() == ["deploy-42"]
 
 
-def test_row_leads_to_its_path_without_javascript(browser: Any, folder: Path) -> None:
+def test_row_leads_to_its_view_without_javascript(browser: Any, folder: Path) -> None:
     with Page(browser, folder / "one-column.html", java_script_enabled=False) as page:
-        page.page.locator(".opener", has_text="app-002").click()
-        page.page.locator(":target .captions", has_text="deploy-2").wait_for(state="visible")
-        assert page.count(".track") == 1
+        page.page.locator("#readiness a", has_text="app-002").click()
+        page.page.locator(":target .track", has_text="deploy-2").wait_for(state="visible")
+
+
+def test_printed_view_states_its_filter(browser: Any, folder: Path) -> None:
+    with Page(browser, folder / "demo.html", "#service=pay") as page:
+        page.evaluate("dispatchEvent(new Event('beforeprint'))")
+        page.page.emulate_media(media="print")
+        assert page.page.locator("#filtered").inner_text().startswith(f"pay: {page.count('.remedy')} of ")
+        assert (page.count(".view"), page.count("#readiness"), page.count("#g-pass")) == (1, 0, 0)
+
+
+def test_each_command_has_a_button_to_copy_it(browser: Any, folder: Path) -> None:
+    with Page(browser, folder / "demo.html") as page:
+        page.evaluate("dispatchEvent(new Event('beforeprint'))")
+        has_button = page.evaluate("""() => [...document.querySelectorAll(":is(.remedy, .found, #questions) :is(code, pre, .at)")]
+          .filter((each) => /^(auditor|kubectl|gh|cosign) /.test(each.textContent) && !each.closest("summary"))
+          .map((each) => each.nextElementSibling?.className === "copy-button" || each.outerHTML)""")
+        assert set(has_button) == {True}
 
 
 def test_lists_are_closed_until_a_link_or_search_opens_them(browser: Any, folder: Path) -> None:
     with Page(browser, folder / "demo.html") as page:
-        assert page.count(":is(.sheet, .matrix, .plain, .service)") == 0
-        page.page.click(".toc a[href='#waivers']")
+        assert page.count(":is(.sheet, .plain, .service)") == 0
+        page.evaluate("location.hash = 'waivers'")
         page.page.locator("table.waivers").wait_for(state="visible")
         page.page.fill("input[name=q]", "duties.gate_quorum")
         page.page.locator(".item").first.wait_for(state="visible")
@@ -90,6 +99,8 @@ def test_lists_are_closed_until_a_link_or_search_opens_them(browser: Any, folder
 @pytest.mark.parametrize("script", [True, False])
 def test_closed_lists_are_printed(browser: Any, folder: Path, script: bool) -> None:
     with Page(browser, folder / "demo.html", java_script_enabled=script) as page:
+        if script:
+            page.evaluate("dispatchEvent(new Event('beforeprint'))")
         page.page.emulate_media(media="print")
         assert (page.count(".service"), page.count(".remedy"), page.count("table.waivers")) == (5, 3, 1)
         assert page.count("#g-fail .sheet") == page.page.locator("#g-fail .sheet").count() > 0

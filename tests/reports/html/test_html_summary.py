@@ -21,7 +21,7 @@ def section(report: Report, name: str) -> str:
 
 def diagrams(report: Report) -> list[str]:
     """Return what is visible of each service before its paths are opened."""
-    return re.findall(r'<li class="service .*?<details class="all">', section(report, "services"), re.DOTALL)
+    return re.findall(r'<div class="service .*?<details class="all">', section(report, "services"), re.DOTALL)
 
 
 def test_answer_is_the_headline_and_the_title() -> None:
@@ -91,20 +91,19 @@ def test_fix_has_line_key_and_text_to_paste(lines: int, is_folded: bool) -> None
         "key <code>spec.rules[3].match</code>",
         "Add this.",
         "key: &lt;value&gt;",
-        ">1 finding<",
+        ">1 finding, ",
     ):
         assert text in top
     assert ("<summary>Text to paste" in top) == is_folded
 
 
-def test_first_problem_shows_its_location_and_first_instruction() -> None:
-    finding = minimal.finding("Too few.", "prod", 3, fix="Set `required: 2`. Then push.")
-    report = people.report({"a/b": people.service(2, 2)})
-    failed = minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[finding])])
-    report = minimal.changed(
-        report, results=[*report.results, *failed.results], controls={**report.controls, **failed.controls}
-    )
-    assert "prod.yaml:3</span><span><b>Fix:</b> Set <code>required: 2</code>.</span>" in html.render(report)
+def test_first_problem_is_open_and_has_its_message_and_the_command_to_waive_it() -> None:
+    finding = minimal.finding("Too few.", "prod", 3, fix="Set `required: 2`.")
+    report = minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[finding])])
+    [problem] = fixes.arrange(report).shown
+    first = section(report, "fixes").partition("<details open>")[2]
+    for text in (">Too few.<", "Set <code>required: 2</code>.", f"<code>auditor waive {problem.id} --reason"):
+        assert text in first
 
 
 def test_problem_of_a_guessed_job_follows_the_three_worst_certain_ones() -> None:
@@ -119,7 +118,7 @@ def test_problem_of_a_guessed_job_follows_the_three_worst_certain_ones() -> None
 def test_readiness_is_not_called_not_applicable_below_the_table() -> None:
     report = regenerate.demo()
     assert [result.status for result in report.results if result.control.startswith("readiness.")] == ["not_applicable"]
-    assert "Readiness" not in section(report, "verdicts") + section(report, "overview")
+    assert "Readiness" not in section(report, "verdicts")
 
     failed = minimal.result("readiness.required", "fail", findings=[minimal.finding()])
     required = minimal.make([failed], controls={failed.control: minimal.control(failed.control)})
@@ -154,13 +153,6 @@ def test_opened_path_is_the_headline_of_a_comparison() -> None:
     comparison = minimal.changed(compared.report().comparison, services=[change], differences=[], causes=[])
     page = html.render(minimal.changed(people.report({"a/b": people.service(1, 1)}), comparison=comparison))
     assert '<h1 class="answer">One person can now change production</h1>' in page
-
-
-def test_equal_paths_are_drawn_once() -> None:
-    report = people.report({f"my-org/s{n}": people.service(1 + n % 2, 1 + n % 2) for n in range(1000)})
-    visible = section(report, "services").partition('<details class="more"')[0]
-    assert visible.count('<li class="service ') == 2
-    assert visible.count("500 services share these steps") == 2
 
 
 def test_report_without_findings_has_nothing_to_fix() -> None:
