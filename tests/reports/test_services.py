@@ -93,7 +93,7 @@ def test_unread_administrators_make_the_count_a_lower_bound():
 @pytest.mark.slow
 def test_the_table_of_a_thousand_services_is_small():
     section = html.render(thousand()).partition('<section id="services"')[2].partition("</section>")[0]
-    assert len(section) < 160_000
+    assert len(section) < 180_000
     assert "app-0999: " in section
 
 

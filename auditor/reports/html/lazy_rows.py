@@ -19,7 +19,7 @@ MOST_CHARACTERS = {
     "results": 2_300_000,
     "names": 1_000_000,
     "sources": 400_000,
-    "services": 200_000,
+    "services": 500_000,
     "readiness": 100_000,
     "problems": 200_000,
     "containers": 100_000,

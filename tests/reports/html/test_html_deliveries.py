@@ -56,7 +56,7 @@ def without_deliveries(report: Report) -> Report:
 def list_views(report: Report) -> list[str]:
     """Return the text of the view of each service."""
     section = html.render(report).partition('<section id="services"')[2].partition("</section>")[0]
-    return [re.sub("<[^>]*>", "", view) for view in section.split('<li class="view"')[1:]]
+    return [re.sub("<[^>]*>", " ", view) for view in section.split('<li class="view"')[1:]]
 
 
 def test_view_names_the_delivery_of_its_own_service(report: Report) -> None:

@@ -8,7 +8,7 @@ from auditor.model.comparison import OpenedPath, ServiceChange
 from auditor.model.report import Report
 from auditor.reports import html
 from auditor.reports.common import shared
-from auditor.reports.html import diagram, fixes, trend_chart
+from auditor.reports.html import diagram, fixes, lazy_rows, trend_chart
 from tests import regenerate
 from tests.reports import compared, hostile, minimal, people
 from tests.reports.html.paths import with_paths, with_trend
@@ -32,7 +32,7 @@ def test_answer_is_the_headline_and_the_title() -> None:
 
 def test_intervals_and_unproven_paths_differ_without_color() -> None:
     drawn = [(re.findall(r'"count"[^>]*>(.*?)<', row), "unproven" in row) for row in diagrams(with_paths())]
-    assert drawn == [(["1"], False), (["1–2"], False), (["1+"], True), (["2"], False)]
+    assert drawn == [(["1"], False), (["1+"], True), (["1–2"], False), (["2"], False)]
 
 
 def test_a_path_passes_only_if_it_needs_enough_people() -> None:
@@ -63,8 +63,9 @@ def test_only_the_questions_state_what_to_grant() -> None:
 
 
 @pytest.mark.parametrize("name", hostile.NAMES)
-def test_names_in_the_diagram_stay_text(name: str) -> None:
+def test_names_in_the_diagram_stay_text(name: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The page has the same elements and attributes as with a plain name."""
+    monkeypatch.setattr(lazy_rows.LazyLists, "fits", lambda *_: True)
 
     def render(text: str) -> str:
         steps = [minimal.changed(step, text=text) for step in people.path(1, 1).steps]
