@@ -54,7 +54,8 @@ class AffectedRows:
 
     def format_question(self, entry: Entry) -> str:
         """Return the groups of the results and the numbers of people that depend on a question."""
-        counted = (self._people[name] for name in entry.services if name in self._people)
+        names = () if entry.others else entry.services  # a merged entry has only the services of its first question
+        counted = (self._people[name] for name in names if name in self._people)
         return self.format_groups([*(self._report.results[index] for index in entry.results), *counted])
 
     def _add_row(self, row: ReadinessRow) -> None:

@@ -9,13 +9,13 @@ import pytest
 
 from auditor.reports import html
 from auditor.reports.html import fixes
-from tests.reports import compared, minimal, sample
+from tests.reports import compared, minimal, people, sample
 from tests.reports.first_report import FIRST, THIRD, first_report
 from tests.reports.html.browsing import Page, browsers
 from tests.reports.html.paths import with_paths
 
 pytestmark = pytest.mark.browser
-PAGES = ("sample", "many", "hostile", "compared", "news", "hostile-news", "paths")
+PAGES = ("sample", "many", "hostile", "compared", "news", "hostile-news", "paths", "long-name")
 
 # The contrast of every visible text with its background, by the formula of WCAG 2.
 CONTRAST = """() => {
@@ -44,10 +44,18 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     reports = {
         "sample": sample.report(), "many": sample.many(300), "hostile": sample.hostile(), "compared": compared.report(),
         "news": compared.many(60), "hostile-news": compared.hostile(), "paths": with_paths(),
+        "long-name": people.report({f"my-org/{'x' * 200}": people.service(1, 1)}),
     }  # fmt: skip
     for name, report in reports.items():
         (folder / f"{name}.html").write_text(html.render(report), encoding="utf-8")
     return folder
+
+
+def select_first_service(page: Page) -> None:
+    """Open the first view, if the report has a table of services."""
+    if page.count("#readiness"):
+        page.page.select_option("select[name=service]", index=1)
+        page.page.wait_for_selector(".view")
 
 
 @pytest.mark.parametrize("name", PAGES)
@@ -56,8 +64,7 @@ def test_no_messages_or_requests(browser: Any, folder: Path, name: str, scheme: 
     """No page writes to the console, opens a dialog or loads anything else."""
     page = Page(browser, folder / f"{name}.html", "#details", color_scheme=scheme)
     page.page.locator(".chip").first.click()
-    page.page.select_option("select[name=service]", index=1)
-    page.page.wait_for_selector(".view")
+    select_first_service(page)
     assert page.messages == []
     page.context.close()
 
@@ -69,8 +76,7 @@ def test_page_fits_the_screen(browser: Any, folder: Path, name: str, width: int)
     page = Page(browser, folder / f"{name}.html", viewport={"width": width, "height": 844})
     page.evaluate("for (const d of document.querySelectorAll('details')) d.open = true")
     assert page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
-    page.page.select_option("select[name=service]", index=1)
-    page.page.wait_for_selector(".view")
+    select_first_service(page)
     assert page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0
     page.context.close()
 
@@ -85,8 +91,7 @@ def test_contrast(browser: Any, folder: Path, scheme: str, name: str) -> None:
     page.page.locator(".chip").first.click()
     page.evaluate("for (const d of document.querySelectorAll('details')) d.open = true")
     assert page.evaluate(CONTRAST) == {}
-    page.page.select_option("select[name=service]", index=1)
-    page.page.wait_for_selector(".view")
+    select_first_service(page)
     assert page.evaluate(CONTRAST) == {}
     dark = page.evaluate("Number(getComputedStyle(document.body).backgroundColor.match(/[0-9]+/)[0]) < 128")
     assert dark == (scheme == "dark")
