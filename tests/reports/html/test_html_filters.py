@@ -264,7 +264,7 @@ def test_print_version(browser: Any, rendered: tuple[Report, Path]) -> None:
         page.evaluate("dispatchEvent(new Event('beforeprint'))")
         page.page.emulate_media(media="print")
         for status in ("fail", "unknown"):
-            assert page.count(f".item.{status} .subject") == report.summary[status]
+            assert page.count(f".item.{status} .subject") == sum(each.status == status for each in report.results)
         assert (
             page.evaluate(
                 "[...document.querySelectorAll('form, .sheet .key, .about, .names, #g-pass, .item.waived')].filter((part) "
