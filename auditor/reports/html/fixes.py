@@ -3,6 +3,7 @@
 from typing import NamedTuple
 
 from auditor.analysis import saved_commands
+from auditor.analysis.questions.commands import TERMS
 from auditor.model.control import Key
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
@@ -86,7 +87,7 @@ def format_waive(report: Report, problem: Problem) -> str:
     """Return the command that waives a problem. It contains the ID, because numbers change."""
     if report.saved_as:
         return saved_commands.format_waive(report.saved_as, problem.id)
-    return f"auditor waive {problem.id} {saved_commands.TERMS}"
+    return f"auditor waive {problem.id} {TERMS}"
 
 
 def describe(report: Report, edit: Problem) -> Fix:
