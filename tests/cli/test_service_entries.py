@@ -143,7 +143,14 @@ def test_a_repository_that_deploys_one_of_its_assumed_rows_still_fails_the_requi
     deploy = (
         "on: {push: {branches: [main]}}\njobs: {deploy: {runs-on: x, environment: production, steps: [{run: COMMAND}]}}"
     )
-    command = "kubectl -n prod set image deployment/shop app=${{ vars.IMAGE }}:latest"
+    command = "'kubectl -n prod set image deployment/shop app=${{ vars.IMAGE }}:latest'"
     files = {".github/workflows/deploy.yml": deploy.replace("COMMAND", command), "auditor.yaml": require("acme/shop")}
 
     assert required(shop, FOLDERS | files) == {"acme/shop#readiness/rollouts": "fail"}
+
+
+def test_the_page_marks_an_assumed_row_and_keeps_its_link(shop):
+    _, page = shop(FOLDERS, "audit", "--format", "html", "-q")
+
+    assert '<a href="#service=web"><bdi>web</bdi></a> (assumed)' in page
+    assert "acme/shop:web: {path: services/web}" in page

@@ -45,7 +45,11 @@ class ReadinessTable:
         self.columns = list(zip(readiness_layout.HEADINGS, _HINTS, strict=True))
         self.has_prerequisites = bool(readiness.list_columns(table))
         self.columns = self.columns if self.has_prerequisites else self.columns[:3:2]
-        self.lines = readiness_layout.list_lines(table, readiness_layout.count_people(rows))
+        # The label is also the link of a view, which must stay the same when a row is no longer assumed.
+        self.lines = [
+            each._replace(label=each.label.removesuffix(readiness.ASSUMED))
+            for each in readiness_layout.list_lines(table, readiness_layout.count_people(rows))
+        ]
         self.title = readiness.summarize(table).removesuffix(".") or (
             readiness.TITLE if self.has_prerequisites else "Services"
         )

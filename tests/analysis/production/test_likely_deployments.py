@@ -34,7 +34,8 @@ def test_a_deployment_without_a_target_keeps_its_service_from_being_ready(tmp_pa
     team.edit("auditor.yaml", "namespaces: [prod]", "branches: [main]")
     worker = step("helm upgrade worker chart --set image.tag=latest", "WORKER_KUBECONFIG")
     write(tmp_path / "my-org/shop", {"worker": job(worker)}, file="worker")
-    assert find_row(auditing.audit(tmp_path)).prerequisites["digests"].mark == "unknown"
+    cells = find_row(auditing.audit(tmp_path)).prerequisites
+    assert {name for name, cell in cells.items() if cell.mark != "unknown"} <= {"migrations"}
 
 
 @pytest.mark.parametrize(

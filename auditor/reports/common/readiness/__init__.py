@@ -5,6 +5,7 @@ from collections.abc import Iterable
 
 from auditor.analysis.custom_proofs import describe_replacement, name_controls
 from auditor.analysis.readiness import readiness_of
+from auditor.analysis.readiness.reasons import describe_entries
 from auditor.model.control import Status
 from auditor.model.readiness import Mark, Proof, Readiness, ReadinessCell, ReadinessRow
 from auditor.model.report import Report
@@ -12,7 +13,7 @@ from auditor.reports.common.readiness.counts import list_services
 from auditor.reports.common.words import one_line
 from auditor.words import inflect, join_words, plural, shorten_list
 
-__all__ = ["readiness_of"]
+__all__ = ["describe_entries", "readiness_of"]
 
 TITLE = "Safe releases"
 ASSUMED = " (assumed)"
