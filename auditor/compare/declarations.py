@@ -63,6 +63,13 @@ def find_unlinked_cells(old: Report, new: Report) -> Iterator[ChangedCell]:
             yield cell
 
 
+def find_lost_migrations(old: Report, new: Report) -> Iterator[ChangedCell]:
+    """Yield the cells of the services whose migrations an entry gives to another service."""
+    for cell in find_changed_cells(old, new, {}) if old.scope.named_services != new.scope.named_services else ():
+        if cell.prerequisite == "migrations" and cell.now.mark == "not_applicable" and cell.was.results:
+            yield cell
+
+
 def _normalize(entry: ServiceEntry) -> ServiceEntry:
     jobs, production = sorted(set(entry.jobs)), False if entry.production is False else UNSET
     return replace(entry, jobs=jobs, tags=sorted(entry.tag_patterns), process=UNSET, production=production)

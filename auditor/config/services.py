@@ -65,6 +65,9 @@ def check_named_services(services: Mapping[str, ServiceEntry], root: Node) -> di
             hint = "Add its folder, such as `path: services/api`. To remove its row, write `production: false`."
             raise Mismatch(f"services: `{key}` needs `path`", section, hint, place=section.keys[key])
         _check_links(key, entry, node)
+        if same := next((name for name, it in own.items() if {*(it.images or ())} & {*(entry.images or ())}), ""):
+            message = f"services: `{key}` has an image of `{match[1]}:{same}`"
+            raise Mismatch(message, node.get("images") or node, "Keep each image only in the entry that builds it.")
         own[match[2]] = replace(entry, path=_check_path(key, entry.path, node))
     return checked
 

@@ -15,8 +15,8 @@ API = {"k8s/api.yaml": DEPLOYMENT.replace("NAME", "api")}
 APPROVAL = "reason: Later., requested_by: ana, approved_by: ben, expires: 2027-03-01"
 
 
-def require(name):
-    return f'controls: {{parameters: {{readiness.required: {{services: ["{name}"], prerequisites: [rollouts]}}}}}}\n'
+def require(name, mark="rollouts"):
+    return f'controls: {{parameters: {{readiness.required: {{services: ["{name}"], prerequisites: [{mark}]}}}}}}\n'
 
 
 @pytest.fixture
@@ -144,9 +144,12 @@ def test_a_repository_that_deploys_one_of_its_assumed_rows_still_fails_the_requi
         "on: {push: {branches: [main]}}\njobs: {deploy: {runs-on: x, environment: production, steps: [{run: COMMAND}]}}"
     )
     command = "'kubectl -n prod set image deployment/shop app=${{ vars.IMAGE }}:latest'"
-    files = {".github/workflows/deploy.yml": deploy.replace("COMMAND", command), "auditor.yaml": require("acme/shop")}
+    files = {
+        ".github/workflows/deploy.yml": deploy.replace("COMMAND", command),
+        "auditor.yaml": require("acme/shop", "digests"),
+    }
 
-    assert required(shop, FOLDERS | files) == {"acme/shop#readiness/rollouts": "fail"}
+    assert required(shop, FOLDERS | files) == {"acme/shop#readiness/digests": "fail"}
 
 
 def test_the_page_marks_an_assumed_row_and_keeps_its_link(shop):

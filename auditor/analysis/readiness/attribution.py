@@ -97,10 +97,20 @@ class Attribution:
                 for context in candidate.contexts or {candidate.folder}:
                     by_context[f"{repository.name}/{context}".removesuffix("/.")].add(name)
         unknown = services.difference(*by_folder.values())
+
+        def find_nearest(path: str) -> Names:
+            return by_folder.get(
+                max((each for each in prefixes(path) if each in by_folder), key=len, default=""), set()
+            )
+
+        borrowing: dict[str, Names] = defaultdict(set)
+        """Folder -> the services that copy it into their image, or have a link to it."""
+        for path, folders in self._inventory.borrowed.get(repository.name, {}).items():
+            for folder in folders:
+                borrowing[f"{repository.name}/{folder}"] |= find_nearest(f"{repository.name}/{path}")
         for folder in self._inventory.migration_folders.get(repository.name, ()):
-            nearest = max((path for path in prefixes(folder) if path in by_folder), key=len, default="")
-            containing = by_folder[nearest] if nearest else unite(by_context, prefixes(folder))
-            yield folder, containing | unknown if containing else services
+            containing = find_nearest(folder) or unite(by_context, prefixes(folder))
+            yield folder, containing | unite(borrowing, prefixes(folder)) | unknown if containing else services
 
 
 def unite[Key](rows: Mapping[Key, Names], keys: Iterable[Key]) -> Names:

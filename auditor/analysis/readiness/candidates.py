@@ -22,10 +22,14 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.record import group_by
 
 _NO_SERVICES = frozenset(
-    "benchmark benchmarks devcontainer doc docs e2e example examples fixtures github hack local mock mocks "  # noqa: SIM905
-    "node_modules sample samples scripts template testdata third_party vendor".split()
+    {"benchmark", "benchmarks", "e2e", "example", "examples", "mock", "mocks", "sample", "samples"}
 )
-"""Folders and images for tests, examples and development. `production: false` removes any other wrong row."""
+"""Images and folders for tests and examples. `production: false` removes any other wrong row."""
+_OTHER_FOLDERS = frozenset(
+    "devcontainer doc docs fixtures github hack local node_modules scripts template testdata third_party vendor".split()  # noqa: SIM905
+)
+"""Folders whose Dockerfiles count only if a job pushes their image."""
+_MIGRATION = re.compile(r"(?:^|[._-]|db)migrat(?:e|ions?|or)$")
 _PACKAGING = frozenset({"build", "container", "containers", "deploy", "deployment", "docker", "prod", "production"})
 """Folders and suffixes of a Dockerfile that belong to the service around them."""
 _LITERAL = re.compile(r"[a-z0-9][\w.-]*")
@@ -86,7 +90,8 @@ def list_candidates(evidence: Evidence, repository: Footprint, jobs: Iterable[st
         mentioned = sorted((claimed | repository.passed_images) - {""})
         named += [Candidate(repository=repository.name, name=it.rpartition("/")[2], images=[it]) for it in mentioned]
     found += _merge(found, [each for each in named if _may_be_service(each, evidence)])
-    other_folders = _merge(found, folders)
+    declared = tuple(f"{each.folder}/" for each in found if each.is_declared and each.folder)
+    other_folders = [each for each in _merge(found, folders) if not each.folder.startswith(declared)]
     if pushes and all(each.dockerfile for each in hidden) and not _has_unread_builds(evidence, repository):
         _doubt_unbuilt(other_folders, {each.dockerfile for each in hidden}, found)
     # `images` in the entry of a repository lists all that its builds push.
@@ -132,9 +137,9 @@ def _merge(found: list[Candidate], sources: list[Candidate]) -> list[Candidate]:
 
 def _find_same(source: Candidate, known: Mapping[str, list[Candidate]]) -> Candidate | None:
     """Return the candidate with the image, the Dockerfile or the name of a source. `known`: by each of these."""
-    exact = [*source.images, source.folder if "/" in source.folder else ""]
+    exact = [*source.images, write_name(source.folder) if "/" in source.folder else ""]
     if not source.jobs:  # several images can be built from one Dockerfile
-        exact.append(source.dockerfile)
+        exact += [source.dockerfile, write_name(source.dockerfile) if "/" in source.dockerfile else ""]
     namesakes = (each for each in known.get(simplify(source), ()) if _may_share_folder(each, source))
     return next(chain((each for key in exact for each in known.get(key.lower(), ())), namesakes), None)
 
@@ -157,9 +162,21 @@ def simplify_name(name: str, repository: str) -> str:
 
 
 def is_auxiliary(name: str, repository: str) -> bool:
-    """Return whether a folder or image is clearly for another stage, for the build, or only for migrations."""
+    """Return whether an image is clearly for another stage, for the build, or only for migrations."""
     name = name.lower().removeprefix(repository.rpartition("/")[2].lower()).strip("._-")
-    return name in _NO_SERVICES or "migrat" in name or ends_with_other_environment(name) or names_build_image(name)
+    is_tool = names_build_image(name) or _MIGRATION.search(name) is not None
+    return is_tool or name in _NO_SERVICES or ends_with_other_environment(name)
+
+
+def is_auxiliary_folder(path: str, repository: str) -> bool:
+    """Return whether a folder or one around it is clearly not for a service, such as `tests` or a project template."""
+    names = path.lower().split("/")
+    return "{{" in path or any(name.lstrip(".") in _OTHER_FOLDERS or is_auxiliary(name, repository) for name in names)
+
+
+def write_name(text: str) -> str:
+    """Return the name of a folder in the form that the key of an entry accepts."""
+    return re.sub(r"[^\w./-]+", "-", text.lower()).strip("./-") or "service"
 
 
 def _may_be_service(push: Candidate, evidence: Evidence) -> bool:
@@ -224,7 +241,7 @@ def _list_dockerfiles(evidence: Evidence, repository: str) -> Iterator[Candidate
         *folders, file = path.split("/")
         suffix = _DOCKERFILE_WORD.sub("", file).lower()
         is_variant = suffix and "/".join([*folders, "Dockerfile"]) in paths
-        if is_variant or any(is_auxiliary(each, repository) for each in (*folders, suffix)):
+        if is_variant or is_auxiliary_folder("/".join([*folders, suffix]), repository):
             continue
         while folders and folders[-1].lstrip(".") in _PACKAGING:
             folders.pop()
@@ -236,11 +253,10 @@ def _list_contexts(repository: Footprint, hidden: list[Candidate], *, has_docker
     """Yield the folders of the pushes without a name. Tools such as Jib and ko need no Dockerfile."""
     for push in hidden:
         folder = push.folder or "."
-        is_service = not any(is_auxiliary(each, repository.name) for each in folder.split("/"))
-        if is_service and not has_dockerfile:
+        if not (has_dockerfile or is_auxiliary_folder(folder, repository.name)):
             yield _name_folder(repository.name, folder)
 
 
 def _name_folder(repository: str, folder: str, name: str = "") -> Candidate:
     name = name or (repository if folder == "." else folder).rpartition("/")[2]
-    return Candidate(repository=repository, name=name.lower(), folder=folder)
+    return Candidate(repository=repository, name=write_name(name), folder=folder)

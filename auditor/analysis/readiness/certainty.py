@@ -6,7 +6,7 @@ admission policy is never such a case, because policies can be in any other repo
 
 from msgspec.structs import replace
 
-from auditor.analysis.readiness.candidates import is_auxiliary
+from auditor.analysis.readiness.candidates import is_auxiliary_folder
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.footprint import Footprint
 from auditor.analysis.vocabulary.stages import split_words
@@ -106,7 +106,7 @@ class Certainty:
         words = set(split_words(service.name.partition(":")[2]))  # none for the only service of a repository
         for path in self._evidence.repository[service.home].deployment_files or ():
             is_own = words.issubset(split_words(path.lower()))
-            if is_own and not any(is_auxiliary(each, service.home) for each in path.split("/")[:-1]):
+            if is_own and not is_auxiliary_folder(path.rpartition("/")[0], service.home):
                 return path
         return ""
 

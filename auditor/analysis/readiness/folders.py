@@ -46,13 +46,17 @@ class Folders:
         self._inventory, self._built = inventory, built
         candidates = [each for own in inventory.candidates.values() for each in own]
         self._by_image = {image: each for each in reversed(candidates) for image in each.images}
-        self._by_name = group_by(candidates, lambda each: (each.repository, simplify(each)))
+        self._by_name: dict[tuple[str, str], list[Candidate]] = defaultdict(list)
         self._everywhere: dict[str, set[Candidate]] = defaultdict(set)
         """The names that the image of a candidate can have in another repository."""
         for each in candidates:
-            prefix = simplify_name(each.repository, "")
-            for name in (simplify(each), prefix + simplify(each)):
+            nested = simplify_name(
+                "".join(each.folder.split("/")[-2:]), each.repository
+            )  # `orders/api` as `orders-api`
+            for name in {simplify(each), nested} if "/" in each.folder else [simplify(each)]:
+                self._by_name[each.repository, name].append(each)
                 self._everywhere[name].add(each)
+                self._everywhere[simplify_name(each.repository, "") + name].add(each)
         workloads = (*inventory.workloads, *inventory.possible_workloads)
         images = {(each.repository, image) for each in workloads for image in each.all_images}
         self._endings = Counter((repository, _find_ending(image)) for repository, image in images)
@@ -60,8 +64,12 @@ class Folders:
 
     def complete(self, groups: list[ImageGroup]) -> list[ImageGroup]:
         """Return the groups with their candidates, and with a group for each other candidate and possible workload."""
+        for candidate, same in group_by(groups, lambda each: self._find(each.images[0], each.repository)).items():
+            if candidate is not None:
+                self._join(candidate, same)
+        groups = _unite_declared(groups)
         for group in groups:
-            self._join_by_name(group)
+            self._add_companions(group)
         described = group_by((each for each in groups if each.repository), lambda each: each.repository)
         shared = {it.repository for each in groups for it in each.workloads if it.repository != each.repository}
         added: list[ImageGroup] = []
@@ -86,15 +94,27 @@ class Folders:
         key = repository, _find_ending(image)
         return [each for each in self._by_name.get(key, ()) if not each.images] if self._endings[key] == 1 else []
 
-    def _join_by_name(self, group: ImageGroup) -> None:
-        sidecars = {image for workload in group.workloads for image in workload.images}
-        self._joined.update(filter(None, (self._find(each, group.repository) for each in {*group.images, *sidecars})))
-        candidate, *others = (self._find(image, group.repository) for image in group.images)
-        group.companions = [each for each in others if each and each is not candidate and not each.is_excluded]
-        if candidate is None or candidate.is_excluded:  # an entry cannot hide what production runs
-            return
-        if candidate.repository == group.repository or group.images[0] not in self._built:
-            group.repository, group.candidate = candidate.repository, candidate
+    def _join(self, candidate: Candidate, groups: list[ImageGroup]) -> None:
+        """Give a candidate to the groups with one of its images, or else to the only one with its name."""
+        self._joined.add(candidate)
+        chosen = [each for each in groups if each.images[0] in candidate.images] or groups
+        if len(chosen) > 1 and not candidate.images:  # such as `acme/shop/api` and `acme/billing/api`
+            folder = f"/{candidate.repository.rpartition('/')[2].lower()}/"
+            chosen = [each for each in chosen if folder in each.images[0]]
+        if len(chosen) > 1 and chosen[0].images[0] not in candidate.images:
+            chosen = []
+        if not chosen and candidate.is_declared:
+            self._joined.remove(candidate)
+        for group in () if candidate.is_excluded else chosen:  # an entry cannot hide what production runs
+            if candidate.repository == group.repository or group.images[0] not in self._built:
+                group.repository, group.candidate = candidate.repository, candidate
+
+    def _add_companions(self, group: ImageGroup) -> None:
+        """Find the candidates of the other images of a service. They get no row, also if several services run them."""
+        sidecars = {image for workload in group.workloads for image in workload.images}.difference(group.images)
+        own, shared = ([self._find(each, group.repository) for each in it] for it in (group.images[1:], sidecars))
+        self._joined.update(filter(None, (*own, *shared)))
+        group.companions = [each for each in own if each and each is not group.candidate and not each.is_excluded]
 
     def _join_only_folder(self, group: ImageGroup, repository: Footprint) -> None:
         """Join the only service of a repository with its only code that no known image is built from."""
@@ -166,6 +186,15 @@ class Folders:
         if repository is None or image != workload.main_image or repository.has_no_images:
             return False
         return not (repository.is_own_service or is_auxiliary(image.rpartition("/")[2], repository.name))
+
+
+def _unite_declared(groups: list[ImageGroup]) -> list[ImageGroup]:
+    """Return one group for all images that an entry lists."""
+    united = group_by(groups, lambda it: it.candidate if it.candidate and it.candidate.is_declared else it)
+    for first, *others in united.values():
+        first.images += [image for each in others for image in each.images]
+        first.workloads += [workload for each in others for workload in each.workloads]
+    return [first for first, *_ in united.values()]
 
 
 def _find_ending(image: str) -> str:

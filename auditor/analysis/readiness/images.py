@@ -5,6 +5,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from itertools import chain
 
 from auditor.analysis.kinds import JOBS
+from auditor.analysis.readiness.candidates import write_name
 from auditor.analysis.readiness.folders import Folders, ImageGroup
 from auditor.analysis.readiness.footprint import Workload
 from auditor.analysis.readiness.inventory import Inventory
@@ -140,6 +141,6 @@ def _list_names(group: ImageGroup) -> tuple[str, str]:
     if candidate and candidate.is_declared:
         return candidate.name, candidate.name
     if candidate and not group.images:
-        is_folder = candidate.folder.lower().endswith(candidate.name)
-        return candidate.name, candidate.folder if is_folder else candidate.dockerfile or candidate.folder
+        folder = write_name(candidate.folder)
+        return candidate.name, folder if folder.endswith(candidate.name) else write_name(candidate.dockerfile or folder)
     return group.images[0].rpartition("/")[2], group.images[0]

@@ -35,6 +35,8 @@ class Inventory:
         folders = sorted({*evidence.migration_folder, *self.migrations})
         self.migration_folders = group_by(folders, container_finder(self.footprints))
         """Repository -> its migration folders."""
+        self.borrowed = {name: fact.borrowed for name, fact in evidence.repository.items() if fact.borrowed}
+        """Repository -> `Repository.borrowed`."""
         self.searched = set(evidence.repository if "migration" in evidence.readable else ())
         """Repositories that were searched for migrations."""
         self.in_registry: dict[str, set[str]] = defaultdict(set)

@@ -21,6 +21,7 @@ from auditor.model.evidence import Evidence
 from auditor.model.facts.actions import Touch
 from auditor.model.place import At
 from auditor.model.report import Finding, Reason, Report, Result
+from auditor.words import list_cited
 
 
 class SharedFindings:
@@ -47,6 +48,9 @@ class SharedFindings:
         for finding in result.findings:
             keys = (item.split()[1] for item in finding.items or () if item.startswith(("digest: ", "tag: ")))
             names = self._of_setting.get((finding.at, next(keys, ""))) or self._services_at.get(finding.at, set())
+            cited = unite(self._services.attribution.of_image, list_cited(finding.message))
+            if len(cited) == 1 and cited < names:  # the legs of a matrix have the same location
+                names = cited
             for name in names & owners or owners:
                 findings[name].append(finding)
         if all(own == result.findings for own in findings.values()):

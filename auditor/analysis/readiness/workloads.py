@@ -3,7 +3,7 @@
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 
-from auditor.analysis.readiness.candidates import is_auxiliary
+from auditor.analysis.readiness.candidates import is_auxiliary_folder
 from auditor.analysis.readiness.footprint import Workload, name_image
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.scope.unlisted_namespaces import is_other_stage
@@ -143,4 +143,6 @@ def _is_elsewhere(namespace: str, at: At, evidence: Evidence) -> bool:
     source = evidence.sources.get(at.source)
     if source is None or source.kind == "live" or is_other_stage(namespace, evidence.scope):
         return True
-    return any(is_auxiliary(folder, "") for folder in source.uri.split("/")[:-1] if folder != "base")
+    return is_auxiliary_folder(
+        source.uri.rpartition("/")[0].replace("/base", ""), ""
+    )  # a base of Kustomize is no base image

@@ -25,7 +25,7 @@ from auditor.collectors.repository.locations import PATHS
 from auditor.collectors.repository.owners import read_owners
 from auditor.collectors.repository.ownerships import RepositoryOwners
 from auditor.collectors.repository.patterns import PatternError
-from auditor.collectors.repository.releases import list_dockerfiles, search_automation
+from auditor.collectors.repository.releases import list_borrowed, list_dockerfiles, search_automation
 from auditor.collectors.repository.risk_paths import Hit, find_hits
 from auditor.config.schedules import AUDIT_STEP, github_check, github_workflow
 from auditor.discovery import unsupported_ci
@@ -117,7 +117,7 @@ def _collect_part(part: Part, context: CollectContext) -> Iterator[tuple[str, Fa
     tree = _list_files(repository, part.nested)
     owned = read_owners(repository, context)
     if not part.only_rule_files:
-        yield from _repository_facts(repository, tree.files, context)
+        yield from _repository_facts(tree, context)
         yield from _code_owners_facts(tree, owned)
         yield from _risk_path_facts(tree, owned, context)
         yield from _migration_facts(tree, part.entries, context)
@@ -246,9 +246,8 @@ def _decode_name(path: str) -> str:
     return path if path.isascii() else os.fsencode(path).decode("utf-8", "replace")
 
 
-def _repository_facts(
-    repository: RepositoryRoot, files: list[str], context: CollectContext
-) -> Iterator[tuple[str, Fact] | Gap]:
+def _repository_facts(tree: _RepositoryFiles, context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
+    repository, files = tree.repository, tree.files
     remote: str | None = repository.remote
     branch: str | None = repository.default_branch
     if repository.git_error:
@@ -271,7 +270,7 @@ def _repository_facts(
     automerge = renovate.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
     only_audits = _has_only_audits(repository.root, files, context)
-    mentions = search_automation(repository.root, files)
+    mentions, dockerfiles = search_automation(repository.root, files), list_dockerfiles(files)
     yield (
         repository.name,
         Repository(
@@ -286,7 +285,8 @@ def _repository_facts(
             deployed_by=deployed_by or UNSET,
             renovate_merges=automerge,
             build_tools=find_build_tools(files) or UNSET,
-            dockerfiles=list_dockerfiles(files) or UNSET,
+            dockerfiles=dockerfiles or UNSET,
+            borrowed=list_borrowed(repository.root, dockerfiles, tree.folder_links) or UNSET,
             without_tools=mentions.without_tools or UNSET,
             deployment_files=mentions.deployment_files or UNSET,
             app_files=list(find_app_files(repository.codeowners_root, context)) or UNSET,

@@ -1,12 +1,14 @@
 """Search a repository for what shows how it is released: Dockerfiles, templates of Deployments, and names of tools."""
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Iterable, Mapping
 from pathlib import Path
+from posixpath import normpath
 from typing import NamedTuple
 
 from auditor.readers.text import files
-from auditor.readers.text.dockerfile import is_dockerfile
+from auditor.readers.text.dockerfile import is_dockerfile, parse_dockerfile
+from auditor.readers.text.encoding import decode_text
 
 _USUAL_NAME = re.compile(r"(?:^|/)(?:Docker|Container)file[^/]*$|(?i:dockerfile)$")
 """Excludes source code such as `dockerfile_parser.py`."""
@@ -15,6 +17,7 @@ _AUTOMATION = re.compile(
     r"|(?:^|/)(?:make|just|jenkins|tilt|earth)file[^/]*$"
 )
 """Pipelines, scripts, manifests and their templates."""
+_PATH = re.compile(r"[\w./-]+")
 _DEPLOYMENT = re.compile(rb"(?m)^kind: deployment\s")
 _TOOLS = {
     "signatures": (b"cosign", b"sigstore", b"notation", b"notaryproject", b"content_trust", b"binauthz", b"chains."),
@@ -45,6 +48,21 @@ def list_dockerfiles(paths: Collection[str]) -> list[str]:
     actions = {path.rpartition("/")[0] for path in paths if path.rpartition("/")[2] in ("action.yml", "action.yaml")}
     found = (path for path in paths if is_dockerfile(path) and _USUAL_NAME.search(path))
     return sorted(path for path in found if path.rpartition("/")[0] not in actions)
+
+
+def list_borrowed(root: Path, dockerfiles: Iterable[str], links: Mapping[str, str]) -> dict[str, list[str]]:
+    """Return each Dockerfile that copies from another folder, and each link to a folder, with these folders."""
+    found = {link: [target] for link, target in links.items()}
+    for path in (each for each in dockerfiles if "/" in each):
+        try:
+            instructions = parse_dockerfile(decode_text(files.read_listed(root / path, root=root)).text).instructions
+        except files.Unreadable:
+            continue
+        copies = (each.arguments for each in instructions if each.name in ("ADD", "COPY") and not each.sources)
+        sources = {normpath(word) for text in copies for word in _PATH.findall(text)[:-1]}
+        inside = (each for each in sources if not each.startswith(("/", ".")) and not path.startswith(f"{each}/"))
+        found[path] = sorted(each for each in inside if (root / each).is_dir())
+    return {path: folders for path, folders in sorted(found.items()) if folders}
 
 
 def search_automation(root: Path, paths: Collection[str]) -> Mentions:

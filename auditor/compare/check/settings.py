@@ -146,6 +146,10 @@ def _list_relaxations(old: Report, new: Report, only_services: bool) -> list[str
         if (reason := declarations.describe_weaker_service(was, now))
     ]
     texts += [
+        f"the migrations of {cell.service}, because they now belong to another service"
+        for cell in declarations.find_lost_migrations(old, new)
+    ]
+    texts += [
         f"a part of the prerequisite `{cell.prerequisite}` for {cell.service}, which has fewer `images` or `namespaces`"
         for cell in declarations.find_unlinked_cells(old, new)
     ]

@@ -50,6 +50,8 @@ class Repository(Fact, frozen=True, kw_only=True):
     """The main package manager, such as `pnpm` or `cargo`, and `docker`, each with its folder. Missing if there are none."""
     dockerfiles: list[str] | UnsetType = UNSET
     """Paths of its Dockerfiles. Missing if there are none."""
+    borrowed: dict[str, list[str]] | UnsetType = UNSET
+    """Each Dockerfile that copies other folders, and each link to a folder -> these folders. Missing if there are none."""
     without_tools: list[str] | UnsetType = UNSET
     """The prerequisites, such as `signatures`, for which no pipeline, script or manifest names a tool. Missing if there
     are none, or if a file could not be searched."""

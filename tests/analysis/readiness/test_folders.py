@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 
+from auditor.analysis.readiness.reasons import list_entries
 from tests.analysis.readiness.companies import LAYOUTS, write_company
 from tests.analysis.readiness.folders import DEPLOYMENT, MIGRATION, build, write_shop
 from tests.analysis.readiness.teams import service_signs
@@ -215,3 +216,64 @@ def test_the_dockerfile_of_a_tool_is_not_the_code_of_an_image(tmp_path, images):
 
 def test_each_dockerfile_with_a_suffix_is_a_service(tmp_path):
     assert len(rows(tmp_path, {f"{folder}/Dockerfile.{name}": "" for folder in "xy" for name in ("api", "web")})) == 4
+
+
+def test_a_name_that_two_images_have_connects_no_folder(tmp_path):
+    files = {API: "", "services/api/migrations/1_a.sql": MIGRATION, WORKFLOW: build("api", registry="${{ vars.R }}")}
+    for team in ("orders", "billing"):
+        files[f"k8s/{team}.yaml"] = DEPLOYMENT.replace("acme/NAME", f"acme/{team}/api").replace("NAME", team)
+
+    assert [marks[2] for marks in rows(tmp_path, files).values()] == ["?", "?"]
+    entry = "services: {acme/shop:api: {path: services/api, images: [ghcr.io/acme/orders/api]}}"
+    assert sorted(marks[2] for marks in rows(tmp_path, {"auditor.yaml": entry}).values()) == ["?", "✓"]
+
+
+def test_the_images_of_one_entry_are_one_service_with_all_their_findings(tmp_path):
+    files = {API: "", **manifests("api", "web")}
+    files["k8s/api.yaml"] = files["k8s/api.yaml"].replace(":1.4.0", "@sha256:" + "4c" * 32)
+    files["auditor.yaml"] = "services: {acme/shop:all: {path: services, images: [ghcr.io/acme/api, ghcr.io/acme/web]}}"
+
+    assert {name: marks[1] for name, marks in rows(tmp_path, files).items()} == {"acme/shop:all": "✕"}
+
+
+@pytest.mark.parametrize("how", ["copy", "link"])
+def test_a_service_that_takes_the_migrations_of_another_shares_them(tmp_path, how):
+    files = {API: "", WEB: "FROM scratch\n" + ("COPY services/api/migrations /m\n" if how == "copy" else "COPY . .\n")}
+    files |= {"services/api/migrations/1_a.sql": MIGRATION, WORKFLOW: build("api", "web", context=".")}
+    write_shop(tmp_path, files | manifests("api", "web"))
+    if how == "link":
+        (tmp_path / "services/web/schema").symlink_to("../api/migrations")
+
+    assert "–" not in [marks[2] for marks in rows(tmp_path, {}).values()]
+
+
+@pytest.mark.parametrize("name", ["Billing API", "[slug]", "migration-service"])
+def test_the_printed_entry_of_any_folder_can_be_read(tmp_path, name):
+    report = audit(write_shop(tmp_path, {f"services/{name}/Dockerfile": "", WEB: ""}))
+    (row,) = [each for each in report.readiness.services if each.folder == f"services/{name}"]
+    confirming, removing = list_entries(row)
+
+    assert rows(tmp_path, {"auditor.yaml": f"services:\n  {confirming}"})[row.name] == "??–??"
+    assert len(rows(tmp_path, {"auditor.yaml": f"services:\n  {removing}"})) == 1
+
+
+@pytest.mark.parametrize("signed", [["a"], []])
+def test_the_finding_of_one_leg_of_a_matrix_marks_only_its_service(tmp_path, signed):
+    write_company(tmp_path, "monorepo and gitops", dict.fromkeys("abcde", "none"))
+    first, *others = sorted(tmp_path.glob("my-org/mono/.github/workflows/*.yml"))
+    text = (
+        first.read_text()
+        .replace("env: {IMAGE: ghcr.io/my-org/a}\n", "")
+        .replace("services/a", '"services/${{ matrix.s }}"')
+    )
+    text = text.replace(
+        "    env: {KEY",
+        '    strategy: {matrix: {s: [a, b, c, d, e]}}\n    env: {IMAGE: "ghcr.io/my-org/${{ matrix.s }}", KEY',
+    )
+    first.write_text(
+        text.replace("      - env: {DIGEST", f"      - if: matrix.s == '{''.join(signed)}'\n        env: {{DIGEST")
+    )
+    for path in others:
+        path.unlink()
+
+    assert [name[-1] for name, marks in service_signs(audit(tmp_path)).items() if marks[0] != "✕"] == signed
