@@ -27,8 +27,8 @@ class ImageGroup(Struct, kw_only=True, eq=False):
     only a running cluster shows the image."""
     candidate: Candidate | None = None
     """Its name and folder in `repository`."""
-    companions: list[Candidate] = []
-    """The candidates of its other images, such as a sidecar or a Job."""
+    companions: dict[str, Candidate] = {}
+    """Each of its other images, such as that of a sidecar or a Job -> its candidate."""
     is_proven: bool = True
     """Whether a workload or a deployment shows that it runs in production."""
     possible_workloads: list[Workload] = []
@@ -36,7 +36,7 @@ class ImageGroup(Struct, kw_only=True, eq=False):
 
     def list_candidates(self) -> list[Candidate]:
         """Return the candidates of all its images."""
-        return [self.candidate, *self.companions] if self.candidate else self.companions
+        return [*filter(None, [self.candidate]), *self.companions.values()]
 
 
 class Folders:
@@ -111,10 +111,12 @@ class Folders:
 
     def _add_companions(self, group: ImageGroup) -> None:
         """Find the candidates of the other images of a service. They get no row, also if several services run them."""
-        sidecars = {image for workload in group.workloads for image in workload.images}.difference(group.images)
-        own, shared = ([self._find(each, group.repository) for each in it] for it in (group.images[1:], sidecars))
-        self._joined.update(filter(None, (*own, *shared)))
-        group.companions = [each for each in own if each and each is not group.candidate and not each.is_excluded]
+        running = {image for workload in group.workloads for image in workload.images}
+        for image in sorted(running.union(group.images) - {group.images[0]}):
+            if (candidate := self._find(image, group.repository)) is not None:
+                self._joined.add(candidate)
+                if image in group.images and candidate is not group.candidate and not candidate.is_excluded:
+                    group.companions[image] = candidate
 
     def _join_only_folder(self, group: ImageGroup, repository: Footprint) -> None:
         """Join the only service of a repository with its only code that no known image is built from."""

@@ -5,6 +5,7 @@ from typing import NamedTuple, cast
 
 from msgspec import Struct
 
+from auditor.analysis.kinds import JOBS
 from auditor.model.place import At
 from auditor.model.readiness import RowKind
 from auditor.model.record import ORGANIZATION
@@ -196,6 +197,10 @@ class Footprint(Struct, kw_only=True):
     def is_only_synced(self) -> bool:
         """Return whether Argo CD or Flux applies all of its workloads."""
         return bool(self.workloads) and all(each.is_synced for each in self.workloads)
+
+    @property
+    def runs_only_jobs(self) -> bool:
+        return bool(self.workloads) and all(each.kind in JOBS for each in (*self.workloads, *self.other_workloads))
 
     @property
     def deploys_code(self) -> bool:

@@ -253,6 +253,8 @@ class ServiceOwners(Owners):
             names = {name for name in names if self._footprints[name].is_proven} or names
         if self._controls[result.control].prerequisite == _ROLLOUTS:
             names = self._without_neighbors(result, names)
+            if result.container not in self._evidence.repository:  # a rule for Deployments concerns no Job
+                names = {name for name in names if not self._footprints[name].runs_only_jobs} or names
         is_open = result.status == "unknown" and self._controls[result.control].prerequisite == _DIGESTS
         return set(filterfalse(self._is_synced, names)) if is_open and self._only_commits(result.subject) else names
 

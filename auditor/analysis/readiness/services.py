@@ -90,6 +90,10 @@ class Services:
             footprint.images.update(group.images)
         if group.candidate:
             _add_candidate(footprint, group.candidate, home)
+        with_code = {
+            image for image, each in group.companions.items() if each.has_code and each.repository == home.name
+        }
+        footprint.unread_images = [image for image in footprint.unread_images if image not in with_code]
         for workload in group.workloads:
             declaring = self.synced.declaring[workload.chart]
             footprint.repositories |= declaring
