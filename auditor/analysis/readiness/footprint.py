@@ -200,7 +200,7 @@ class Footprint(Struct, kw_only=True):
 
     @property
     def runs_only_jobs(self) -> bool:
-        return bool(self.workloads) and all(each.kind in JOBS for each in (*self.workloads, *self.other_workloads))
+        return bool(self.workloads) and all(each.kind in JOBS for each in self.workloads)
 
     @property
     def deploys_code(self) -> bool:
