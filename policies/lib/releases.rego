@@ -293,10 +293,6 @@ _file_defects := {
 attestation_fix(image, purpose) := {"fix": fix, "example": ""} if {
 	data.lib.workflow_images.is_local(input.job[image.origin], image.image)
 	fix := data.lib.fixes.push_first("deploy it from the registry")
-} else := data.lib.general_fixes.proof(job, purpose) if {
-	job := input.job[image.origin]
-	data.lib.ci.is_github(job)
-	not data.lib.signing.is_keyless(job) # the starter's action signs without a key
 } else := data.lib.starter.sign_or(job, data.lib.general_fixes.proof(job, purpose)) if {
 	job := input.job[image.origin]
 } else := {"fix": "", "example": ""}

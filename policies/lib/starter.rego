@@ -21,12 +21,19 @@ sign_or(job, other) := sign if {
 
 # The starter would not match the signer and the format of existing signatures.
 _can_sign(job) if {
-	data.lib.ci.system(job) in {"GitHub Actions", "gocdnext"}
+	_has_template(job)
 	repository := data.lib.scope.repository_of(job.pipeline)
 	repository in _pushing
 	repository in _on_kubernetes
 	not repository in _on_other_platforms
 	not repository in _signing
+}
+
+_has_template(job) if {
+	data.lib.ci.is_gocdnext(job)
+} else if {
+	data.lib.ci.is_github(job)
+	data.lib.signing.is_keyless(job) # the action signs without a key, which GitHub Enterprise Server cannot do
 }
 
 _pushing contains data.lib.scope.repository_of(id) if {

@@ -35,6 +35,7 @@ test_enterprise_server_cannot_use_the_keyless_action if {
 	server := object.union(doc, {"repository": {"o/r": {"remote": "git.example.com/o/r"}}})
 	advice := data.lib.releases.attestation_fix({"origin": _id, "image": "r/a"}, "sign") with input as server
 	contains(advice.example, "--key env://")
+	data.lib.starter.sign_or(server.job[_id], "other") == "other" with input as server
 }
 
 test_kamal_is_signed_before_it_deploys if {

@@ -90,11 +90,13 @@ def _list_steps(report: Report, row: ReadinessRow, named: Mapping[Key, set[int]]
         for step in named.get(result.key, ())
     }
     first = min((step for step, _ in own), default=_ENFORCE)
+    # The later steps edit the workloads, which can be in another repository.
+    has_workloads = row.prerequisites["rollouts"].parts.get("rollout_steps") != "unread"
     later = {
         (step, PARTS[part])
         for step, parts in _PARTS_OF_STEP.items()
         for part in parts
-        if step > first and _lacks(report, row, part, named)
+        if has_workloads and step > first and _lacks(report, row, part, named)
     }
     for step, prerequisite in own | later:
         yield step, prerequisite

@@ -120,7 +120,8 @@ class Reasons:
         if guide.manual_checks:
             yield from (EMPTY, Line(Text("Check these settings yourself, because no control evaluates them:", "bold")))
             yield from (Line(Text(f"- {check}"), 0, 2) for check in guide.manual_checks)
-        if guide.starter:
+        fixes = (finding.fix for result in self._report.results for finding in result.findings)
+        if guide.starter and any(f"`auditor init --starter {guide.starter}`" in fix for fix in fixes):
             text = f"For services on Kubernetes, `auditor init --starter {guide.starter}` writes the files."
             yield from (EMPTY, Line(Text(text), keeps_code=True))
         yield from (EMPTY, Line(Text(guide.examples, "dim")))
