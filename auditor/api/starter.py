@@ -2,16 +2,19 @@
 
 import os
 from collections.abc import Mapping
+from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
 from auditor.api.collection import collect_project
 from auditor.api.evaluation import run_policies
+from auditor.api.files import write_file
 from auditor.api.projects import load_project
 from auditor.api.runtime import Runtime
 from auditor.collect.starter import plan_step
 from auditor.collect.starter.step import Ask, Step
 from auditor.collect.starter.team import Team
-from auditor.errors import AuditorError, UsageError
+from auditor.errors import UsageError
 from auditor.model.report import Report
 from auditor.readers.text import memo
 from auditor.readers.text.files import git_root
@@ -24,8 +27,9 @@ def plan_starter(number: int, runtime: Runtime, ask: Ask) -> tuple[Step, Report 
         project = load_project(None, runtime)
         _check_folder(project.configuration.root)
         evidence = collect_project(project, runtime, use_store=False)
-        step = plan_step(number, Team(evidence, project.configuration.root, ask))
-        return step, run_policies(evidence, project.library, runtime) if number == 3 else None
+        evaluate = cache(lambda: run_policies(evidence, project.library, runtime))
+        step = plan_step(number, Team(evidence, project.configuration.root, ask, evaluate))
+        return step, evaluate() if number == 3 else None
 
 
 def _check_folder(root: Path) -> None:
@@ -38,24 +42,17 @@ def _check_folder(root: Path) -> None:
 
 def create_files(files: Mapping[Path, str]) -> list[Path]:
     """Create the files that do not exist, and return them. Raises UsageError if a file exists with other content. Then,
-    no file is written."""
+    no file is written. Each file is complete or missing, so the same call finishes after an interruption."""
     missing = [path for path in files if not os.path.lexists(path)]
     for path in files.keys() - set(missing):
         if not _has_content(path, files[path]):
             hint = "No file was written. To print the starter's files and compare them, add --stdout."
             raise UsageError(f"{os.path.relpath(path)}: the file already exists with other content.", hint)
-    created: list[Path] = []
-    try:
-        for path in missing:
+    for path in missing:
+        with suppress(OSError):  # `write_file` reports it
             path.parent.mkdir(parents=True, exist_ok=True)
-            with path.open("x", encoding="utf-8", newline="\n") as file:
-                created.append(path)
-                file.write(files[path])
-    except OSError as error:
-        for each in created:
-            each.unlink()
-        raise AuditorError(f"{os.path.relpath(path)}: cannot write the file: {error.strerror or error}") from None
-    return created
+        write_file(path, [files[path].encode()], is_shared=True)
+    return missing
 
 
 def _has_content(path: Path, text: str) -> bool:

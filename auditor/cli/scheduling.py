@@ -28,7 +28,10 @@ def options(command: Callable[..., Any]) -> Callable[..., Any]:
         help="Wheel of `auditor` to copy to .github/. The workflows install it instead of using the action.",
     )(command)
     command = common.option(
-        "--image", metavar="IMAGE", help="Container image of `auditor` for the scheduled job, with its digest."
+        "--image",
+        metavar="IMAGE",
+        help="Container image of `auditor` for the scheduled job, with its digest. With --starter 1: the images to sign, "
+        "separated by commas (default: those of your services).",
     )(command)
     for name in reversed(_TITLES):
         path = schedules.scheduler(name).PATH

@@ -320,7 +320,7 @@ def test_schedule_matches_the_store(every, expected, tmp_path, monkeypatch):
             "the interval must be 1, 2, 3, 4, 6, 8, 12 or 24 hours",
         ),
         (["--cronjob", "--image", "auditor:latest"], STORE % "runs", "needs a digest"),
-        (["--image", IMAGE], STORE % "runs", "--image requires --cronjob or --gocdnext"),
+        (["--image", IMAGE], STORE % "runs", "--image requires --cronjob, --gocdnext or --starter"),
         (["--cronjob", "--store", BUCKET], STORE % "runs", "do not change it"),
     ],
 )

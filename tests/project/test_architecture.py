@@ -50,11 +50,13 @@ def test_only_listed_modules_read_the_patterns_for_first_party_images():
         collect/resolve/chart_ownership collect/resolve/images_in_production collect/resolve/releases/running
         collectors/helm/inspection collectors/kubernetes/live/probing collectors/kubernetes/live/publishers
         collectors/kubernetes/ownership collectors/helm/listed_items collect/resolve/releases/trusted_signers
+        collect/starter/__init__
     """
     others = {
         "collect/document": "tests whether there are patterns",
         "config/__init__": "tests whether there are patterns",
         "collect/resolve/charts": "compares their folders with the address of a chart",
+        "collect/starter/team": "takes the whole names among them",
         "collectors/registry/__init__": "takes their registries",
         "collectors/kubernetes/coverage_facts": "compares them with the wildcards of admission policies",
         "collectors/kubernetes/synced/containers": "passes them to `pod_sources`, which calls `matches_images`",

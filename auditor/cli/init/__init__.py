@@ -155,7 +155,7 @@ def command(
     manifests are in two repositories, run it in the folder that contains both clones.
     """
     if chosen["starter"] is not None:
-        _run_starter(chosen, stdout=stdout)
+        _run_starter(chosen | {"image": image}, stdout=stdout)
         return 0
     if given := next((name for name in starter.VALUES if _is_given(name)), ""):
         raise UsageError(f"--{given.replace('_', '-')} requires --starter.", "Run `auditor init --starter 1`.")
@@ -168,7 +168,7 @@ def command(
         raise UsageError("--probe requires --kubernetes.", "Run `auditor init --kubernetes --probe`.")
     names = [name for name in (*schedules.SCHEDULERS, schedules.CHECK) if chosen[name.replace("-", "_")]]
     if image and not names:
-        raise UsageError("--image requires --cronjob or --gocdnext.", "Add one of these options.")
+        raise UsageError("--image requires --cronjob, --gocdnext or --starter.", "Add one of these options.")
     wheel = Path(chosen["wheel"]) if chosen["wheel"] else None
     if wheel and not (chosen["github_check"] or chosen["github_workflow"]):
         raise UsageError("--wheel requires --github-check or --github-workflow.", "Add one of these options.")
@@ -222,7 +222,7 @@ def command(
 def _run_starter(chosen: dict[str, Any], *, stdout: bool) -> None:
     """Run a step of the starter. Raises UsageError for an option that belongs to another use of the command."""
     number = int(_check_choice("--starter", chosen["starter"], ("1", "2", "3")))
-    allowed = {"starter", "stdout", "no_input", "config", "offline", "replay", *starter.VALUES}
+    allowed = {"starter", "stdout", "no_input", "config", "offline", "replay", "image", *starter.VALUES}
     parameters = [each for each in click.get_current_context().command.params if each.expose_value]
     if other := next((each for each in parameters if each.name not in allowed and _is_given(each.name or "")), None):
         hint = "The starter never replaces a file." if other.name == "force" else "Run two separate commands."

@@ -19,6 +19,7 @@ lazy from auditor.model.report import Report
 lazy from auditor.reports.text.starter_remainder import list_remaining
 
 VALUES = {
+    "build_job": ("WORKFLOW/JOB", "With --starter 1: job that pushes the image (default: from your pipelines)."),
     "prometheus": ("URL", "With --starter 2: address of Prometheus in the cluster."),
     "counter": ("NAME", "With --starter 2: Prometheus counter of HTTP requests, such as http_requests_total."),
     "health_url": (
@@ -133,10 +134,10 @@ def _wrap(text: str, prefix: str = "") -> list[str]:
 def _format_tests(commands: Sequence[str]) -> Iterator[str]:
     if commands:
         text = (
-            "First, test that the cluster has the policy, and that the running Pods pass it. If you get a warning, "
-            "release each service first."
+            "First, test that the cluster has the policy, and that the running Pods pass it. If the test names a Pod, "
+            "release its service first."
         )
-        yield from ("", *_wrap(text), "", *(f"    {command}" for command in commands))
+        yield from ("", *_wrap(text), "", *(f"    {line}" for command in commands for line in command.split("\n")))
 
 
 def _format_list(heading: str, items: Sequence[str]) -> Iterator[str]:

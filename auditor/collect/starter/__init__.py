@@ -3,7 +3,7 @@
 Each step is planned from the evidence, and returns new files and the edits that the team makes by hand. Nothing here
 writes a file. After each step, all Pods can be replaced, and a release works.
 
-- `team` finds the images and workloads, `files` turns locations into edits of lines, and `trial` tests them.
+- `images` finds the pushes, `team` the workloads, `files` turns locations into edits of lines, and `trial` tests them.
 - `github_jobs` and `gocdnext_jobs` change the pipelines, with the help of `commands`.
 - `charts` and `manifests` change the workloads.
 - `signers`, `policies` and `configuration` add the admission policies, and declare whom they trust.
@@ -12,7 +12,9 @@ writes a file. After each step, all Pods can be replaced, and a release works.
 from collections.abc import Sequence
 from types import ModuleType
 
+from auditor.analysis.scope.declared import matches_images
 from auditor.collect.starter import charts, configuration, github_jobs, gocdnext_jobs, manifests, policies
+from auditor.collect.starter.images import Image, list_pushes
 from auditor.collect.starter.signers import find_signers
 from auditor.collect.starter.step import Step, Unsupported
 from auditor.collect.starter.team import GITHUB, Runner, Team
@@ -40,15 +42,28 @@ def _sign(team: Team) -> Step:
     """Return step 1: sign, attest and deploy by digest, with policies that only warn."""
     images = team.list_images_to_sign()
     step = Step(number=1, title=f"sign and attest {_list_names({image.short_name for image in images})}")
-    signers = find_signers(team, images)
+    if not images:  # the command names the missing option
+        return step
+    signers = find_signers(step, team, images)
     for system in dict.fromkeys(_select_system(image.job) for image in images):
         system.add_signing(step, team, [image for image in images if _select_system(image.job) is system])
     charts.add_digests(step, team, images)
     team.note_other_deployers(step, images)
+    _note_other_images(step, team, images)
     folders = policies.add_warning_policies(step, team, signers)
     configuration.declare_signers(step, team, signers, folders)
     step.then = "Merge, and release once. Then run: auditor init --starter 2"
     return step
+
+
+def _note_other_images(step: Step, team: Team, images: Sequence[Image]) -> None:
+    """Add notes for the images that already have a signature, and for those whose names the files do not show."""
+    if signed := {each.short_name for each in images if team.is_signed(each) and not team.has_starter(each)}:
+        step.note(f"Your pipeline already signs {_list_names(signed)}. Keep these steps while a policy requires them.")
+    known = {each.build.image for each in images}
+    for push in list_pushes(team.evidence):
+        if not push.name and push.build.tags and push.build.image not in known:
+            step.note(f"To sign `{push.build.image}` of job `{push.job.name}` too, list all real names in `--image`.")
 
 
 def _roll_out(team: Team) -> Step:
@@ -84,7 +99,9 @@ def _note_analyses(step: Step, deployments: Sequence[Runner]) -> None:
 def _enforce(team: Team) -> Step:
     """Return step 3: the Deployments lose their Pods, and the policies reject."""
     deployments = [] if team.uses_flagger else team.list_deployments()
-    if unsigned := {image.short_name for image in team.images if not team.is_signed(image)}:
+    declared = team.evidence.scope.production.images  # `--image` can have left out other images
+    protected = (each for each in team.images if not declared or matches_images(declared, each.name))
+    if unsigned := {image.short_name for image in protected if not team.is_signed(image)}:
         reason = f"Step 3 would stop all releases, because no job signs {_list_names(unsigned)}."
         raise UsageError(reason, "First run `auditor init --starter 1`, and make its edits.")
     if plain := {each.name for each in deployments if not each.is_driven}:
@@ -99,10 +116,7 @@ def _enforce(team: Team) -> Step:
     manifests.stop_deployments(step, team, [each for each in running if not each.chart])
     charts.stop_deployments(step, team, [each for each in running if each.chart])
     policies.enforce(step, team)
-    step.then = (
-        "Merge, and deploy with the image that already runs. With a new image, the ban would reject its rollback. "
-        "Then run: auditor audit"
-    )
+    step.then = "Merge, and release once. Then run: auditor audit"
     return step
 
 

@@ -4,29 +4,42 @@ Templates are no YAML, so this module reads their lines. It copies expressions a
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
+from typing import NamedTuple
 
 from msgspec import Struct
 
+from auditor.collect.resolve.releases.running import normalize_name
 from auditor.collect.starter.files import TextFile
+from auditor.collect.starter.images import Image
 from auditor.collect.starter.manifests import retarget
 from auditor.collect.starter.step import Edit, Step, Unsupported, check_name
-from auditor.collect.starter.team import Image, Runner, Team
+from auditor.collect.starter.team import Runner, Team
 from auditor.collect.starter.templating import format_rollout
 from auditor.model.facts.actions import Release, Touch
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import repository_of, resource_id
 from auditor.model.record import group_by
 from auditor.readers.text.flow_style import flow_style
-from auditor.readers.text.images import split
 
 _TEMPLATE = "templates/rollouts.yaml"
 _SWITCHES = ("rollout", "argoRollouts")
 """The value that turns the Rollouts on. The second name applies if the chart uses the first one."""
-_TAG = r":\{\{-? *[^{}]*?(?P<values>\$?\.Values(?:\.\w+)*)\.tag\b[^{}]*\}\}"
+_TAG = r":\{\{-? *[^{}]*?(?P<root>\$?\.Values\.)(?P<key>(?:\w+\.)*(?:tag|\w+Tag|\w+_tag))\b[^{}]*\}\}"
 _SCOPE_CHANGE = r"\{\{-? *(?:range|with|define)\b"
 _FLUX_NOTE = "Raise `version` in Chart.yaml, unless the HelmRelease has `reconcileStrategy: Revision`."
+
+type _Line = tuple[Path, int]
+
+
+class _Tag(NamedTuple):
+    """The line of a container's image, the value with its tag, its name, and the ID of the rendered chart."""
+
+    line: _Line
+    key: str
+    name: str
+    release: str
 
 
 class Installation(Struct, frozen=True):
@@ -40,63 +53,84 @@ class Installation(Struct, frozen=True):
 
 
 def add_digests(step: Step, team: Team, images: Sequence[Image]) -> None:
-    """Add the edits after which each chart uses `digest` instead of `tag` if it is set."""
+    """Add the edits after which each chart uses a digest instead of a tag if it is set."""
     runners = [each for each in team.list_runners([image.name for image in images]) if each.chart]
-    for folder, group in group_by(runners, lambda each: _find_folder(team, each)).items():
-        templates = _read_templates(team, folder)
-        _check_tags(team, group)
-        written = "".join(file.text for file in templates)
-        edits = [edit for file in templates for edit in _use_digests(file, written)]
-        written += "".join(line for edit in edits for line in edit.lines)
-        # Otherwise, the chart would ignore the digest, and deploy its default tag.
-        missing = [key for key in _list_digest_keys(team, group, images) if f".Values.{key}" not in written]
-        instructions = (f"Let the image use the value `{key}` if it is set." for key in missing)
-        step.edit(*edits, *(team.read(group[0].at).describe(0, text) for text in instructions))
-        if edits and len(re.findall(r"\.Values[\w.]*\.tag\b", "".join(file.text for file in templates))) > len(edits):
-            step.note(
-                f"Chart `{folder.name}` uses the tag in further places. A deployment by digest no longer sets it."
-            )
-        _note_flux(step, group if edits or missing else [])
+    for chart, group in group_by(runners, lambda each: resource_id(each.chart)).items():
+        file = team.read(team.evidence.chart[group[0].chart].at)
+        with step.fall_back_to(file.describe(0, "Pass the image to this chart by its digest.")):
+            templates = _read_templates(team, _find_folder(team, group[0]))
+            written = "".join(each.text for each in templates)
+            keys = _map_digest_keys(team, chart, images)
+            edits = [edit for each in templates for edit in _use_digests(each, written, keys)]
+            result = (written + "".join(line for edit in edits for line in edit.lines)).replace(")", "")
+            # Otherwise, the chart would ignore the digest, and deploy its default tag.
+            missing = [key for key in _list_digest_keys(team, group, images) if f".Values.{key}" not in result]
+            instructions = (f"Let the image use the value `{key}` if it is set." for key in missing)
+            step.edit(*edits, *(team.read(group[0].at).describe(0, text) for text in instructions))
+            if edits and len(re.findall(r"\.Values[\w.]*(?:[._]t|T)ag\b", written)) > max(len(edits), len(keys)):
+                step.note(f"Chart `{file.path.parent.name}` also uses the tag elsewhere. A digest does not set it.")
+            _note_flux(step, group if edits or missing else [])
 
 
-def find_image(team: Team, job: Job, release: Release, key: str, images: Sequence[Image]) -> Image | None:
-    """Return the image whose tag a value such as `api.image.tag` sets, None for another publisher's image. Raises
-    Unsupported if it can be one of several."""
-    runners = [each for each in team.runners if resource_id(each.chart or "-") == resource_id(release.chart or "")]
+def find_digest_keys(team: Team, release: Release, key: str, images: Sequence[Image]) -> dict[str, Image]:
+    """Return the values that replace a tag such as `api.image.tag`, each with its image. Empty if this image is unknown,
+    or belongs to another publisher."""
+    chart = resource_id(release.chart or "")
+    runners = [each for each in team.runners if resource_id(each.chart or "-") == chart]
     rendered = [each for each in runners if each.chart in (release.rendered_as or ())]
     running = {name for each in rendered or runners for name in each.images}
     own = [image for image in images if image.name in running]
-    if not own or len(running) == 1:
-        return next(iter(own), None)
-    if name := _find_repository(team, job, release, key, _find_folder(team, runners[0])):
-        return next((each for each in own if f"/{each.name}".endswith(f"/{name}")), None)
-    raise Unsupported(
-        f"It is unknown which image job `{job.name}` sets with `{key}`.", "Set `repository` beside it in a values file."
-    )
+    tags = [each for each in _list_tags(team, chart) if each.key == key and each.name in running]
+    if not tags and len(running) == 1 and _name_digest(key) != key:  # a helper template can write the image
+        return {_name_digest(key): image for image in own[:1]}
+    keys = _map_digest_keys(team, chart, own)
+    if not all(keys[tag.line] for tag in tags):  # without the tag, another image would get the default of the chart
+        return {}
+    return {keys[tag.line]: image for image in own for tag in tags if image.name == tag.name}
 
 
-def _find_repository(team: Team, job: Job, release: Release, key: str, chart: Path) -> str:
-    """Return the value `repository` beside a tag, "" if it is not set or an option may replace it."""
-    path = [*key.split(".")[:-1], "repository"]
-    if f"{'.'.join(path)}=" in team.read(job.at).text:
-        return ""
-    files = [*(team.find_clone(chart) / name for name in reversed(release.values)), chart / "values.yaml"]
-    roots = (team.read(each).find() for each in files if each.is_file())
-    return next((name for root in roots if root and (name := root.text_at(*path))), "")
+def _name_digest(key: str) -> str:
+    """Return the value for the digest beside a tag: `image.digest` for `image.tag`, `imageDigest` for `imageTag`."""
+    return re.sub(r"Tag$", "Digest", re.sub(r"tag$", "digest", key))
+
+
+def _list_tags(team: Team, chart: str) -> Iterator[_Tag]:
+    """Yield the tag of each container of a chart in production, if the line of its image shows it."""
+    for identity, fact in team.evidence.chart.items():
+        for container in (fact.containers or ()) if fact.production and resource_id(identity) == chart else ():
+            path, number = team.locate(container.at), container.at.line
+            if path.is_file() and (match := re.search(_TAG, "".join(team.read(path).lines[number - 1 : number]))):
+                yield _Tag((path, number), match["key"], normalize_name(container.image), identity)
+
+
+def _map_digest_keys(team: Team, chart: str, images: Sequence[Image]) -> dict[_Line, str]:
+    """Return the value for the digest in each line with a tag, "" if the line cannot get one of our digests. Images
+    that share a tag cannot share a digest, so each gets a value such as `imageOfShopApi.digest`."""
+    tags, by_name = list(_list_tags(team, chart)), {each.name: each for each in images}
+    keys = dict.fromkeys((each.line for each in tags), "")
+    for tag in (each for each in tags if each.name in by_name):
+        others = {
+            each.line for each in tags if (each.key, each.release) == (tag.key, tag.release) and each.name != tag.name
+        }
+        if tag.line not in others:  # else a loop writes several images
+            own = "imageOf" + re.sub(r"[\W_]", "", by_name[tag.name].short_name.title()) + ".digest"
+            keys[tag.line] = own if others else _name_digest(tag.key)
+    return keys
 
 
 def _list_digest_keys(team: Team, runners: Sequence[Runner], images: Sequence[Image]) -> list[str]:
     """Return the values in which production will get the digests for a chart."""
+    chart = resource_id(runners[0].chart)
     keys = {
-        f"{setting.key.removesuffix('tag')}digest"
+        key
         for _, job, touch, _ in team.list_deploys()
         for release in job.releases or ()
-        if release.at == touch.at and resource_id(release.chart or "") == resource_id(runners[0].chart)
+        if release.at == touch.at and resource_id(release.chart or "") == chart
         for setting in touch.images or ()
-        if setting.key.endswith(".tag") and find_image(team, job, release, setting.key, images)
+        for key in find_digest_keys(team, release, setting.key, images)
     }
     has_one_image = len({image for each in runners for image in each.images}) == 1
-    if not keys and has_one_image:  # the value of `helm create`
+    if not keys and has_one_image and not any(_list_tags(team, chart)):  # the value of `helm create`
         return ["image.digest"]
     return sorted(keys)
 
@@ -160,32 +194,16 @@ def _note_flux(step: Step, runners: Sequence[Runner]) -> None:
         step.note(_FLUX_NOTE)
 
 
-def _check_tags(team: Team, runners: Sequence[Runner]) -> None:
-    """Raise Unsupported if one value is the tag of several images, because they cannot share a digest."""
-    for chart in dict.fromkeys(each.chart for each in runners):
-        names: dict[str, str] = {}
-        for container in team.evidence.chart[chart].containers or ():
-            path, name = team.locate(container.at), split(container.image)[0]
-            lines = team.read(path).lines[container.at.line - 1 :] if path.is_file() else []
-            match = re.search(_TAG, "".join(lines[:1]))
-            value = match["values"].partition("Values")[2].lstrip(".") if match else None
-            if value is not None and names.setdefault(value, name) != name:
-                reason = f"`{names[value]}` and `{name}` share the value `{value}.tag`, but cannot share a digest."
-                raise Unsupported(reason, "Give each image of the chart its own `repository` and `tag`.")
-
-
-def _use_digests(file: TextFile, templates: str) -> Iterator[Edit]:
+def _use_digests(file: TextFile, templates: str, keys: Mapping[_Line, str]) -> Iterator[Edit]:
     """Yield an edit for each line with a tag whose digest the chart does not use in its own way."""
     own_uses = re.sub(r"\{\{ with \S+ \}\}@\{\{ \. \}\}", "", templates)  # the team can have made only some edits
-
-    def prefer_digest(tag: re.Match[str]) -> str:
-        digest = f"{tag['values']}.digest"
-        is_used = digest.removeprefix("$") in own_uses + tag.string
-        return tag[0] if is_used else "{{ with " + digest + " }}@{{ . }}{{ else }}" + tag[0] + "{{ end }}"
-
     for number, line in enumerate(file.lines, 1):
-        if (new := re.sub(_TAG, prefer_digest, line)) != line:
-            yield file.replace(number, number, "Use the digest if it is set.", [new])
+        tag = re.search(_TAG, line)
+        key = tag and keys.get((file.path, number), _name_digest(tag["key"]))
+        if tag and key and f".Values.{key}" not in (own_uses + line).replace(")", ""):
+            value = re.sub(r"(.*\.imageOf\w+)", r"(\1)", tag["root"] + key)  # else a missing mapping is an error
+            choice = "{{ with " + value + " }}@{{ . }}{{ else }}" + tag[0] + "{{ end }}"
+            yield file.replace(number, number, "Use the digest if it is set.", [line.replace(tag[0], choice)])
 
 
 def _name_switch(team: Team, folder: Path) -> str:
@@ -289,9 +307,8 @@ def _turn_on(team: Team, runner: Runner, installations: Sequence[Installation], 
         if path is not None and path.is_file() and (root := team.read(path).find()):
             yield team.read(path).set_entry(root, text, [f"{switch}: true"])
         else:
-            yield team.read(each.touch.at).describe(
-                each.touch.at.line, f"{text} Add `--set {switch}=true` to the command."
-            )
+            at = each.touch.at
+            yield team.read(at).describe(at.line, f"{text} Add `--set {switch}=true` to the command.")
     if (delivery := runner.delivery) is not None:
         instruction = f"{text} Set `{switch}: true` in the values that only production passes to {delivery.kind} `{delivery.name}`."
         if delivery.kind == "HelmRelease":

@@ -1,15 +1,18 @@
 """Rewrite the lines of the commands that deploy: a digest instead of a tag, and Helm without waiting."""
 
+import fnmatch
+import os
 import re
 from collections.abc import Callable, Iterator, Sequence
-from fnmatch import fnmatchcase
 
 from msgspec import Struct
 
-from auditor.collect.starter.charts import Installation, find_image
+from auditor.collect.resolve.releases.running import normalize_name
+from auditor.collect.starter.charts import Installation, find_digest_keys
 from auditor.collect.starter.files import TextFile, count_indent
+from auditor.collect.starter.images import Image, list_spellings
 from auditor.collect.starter.step import HEALTH_URL, Edit, Step, check_name
-from auditor.collect.starter.team import Image, Team
+from auditor.collect.starter.team import Team
 from auditor.model.facts.actions import ImageSetting
 from auditor.model.facts.pipelines import Job
 from auditor.model.place import At
@@ -24,7 +27,7 @@ _REFERENCE = (
 _WAITING = r"(?<!\S)--(?:wait|wait-for-jobs|atomic|rollback-on-failure)(?:=\S+)?(?: |$)"
 
 type Digest = Callable[[str], str]
-"""Returns the text that stands for the digest of an image, from the last part of its name."""
+"""Returns the text that stands for the digest of an image, from its short name."""
 
 
 class TagUse(Struct, frozen=True):
@@ -36,11 +39,13 @@ class TagUse(Struct, frozen=True):
     at: At
     key: str = ""
     """The Helm value, such as `image.tag`. "" for a whole reference."""
+    digest_key: str = ""
+    """The Helm value that replaces it, such as `image.digest`."""
 
 
 def list_tag_deployments(step: Step, team: Team, images: Sequence[Image]) -> Iterator[TagUse]:
     """Yield the deployments by tag in the pipeline that builds the image, and those of production in any pipeline. Add
-    a note for a deployment to production whose image is unknown, because its tag may no longer be pushed."""
+    a note for a deployment whose image or chart is unknown."""
     for identity, job, touch, is_production in team.list_deploys():
         candidates = [each for each in images if each.job_id == identity or each.job_id in (job.after or ())]
         if is_production:
@@ -48,14 +53,16 @@ def list_tag_deployments(step: Step, team: Team, images: Sequence[Image]) -> Ite
         release = next((each for each in job.releases or () if each.at == touch.at), None)
         for setting in filter(_is_tag, touch.images or ()):
             if release is not None and setting.form == "tag":
-                if image := find_image(team, job, release, setting.key, candidates):
-                    yield TagUse(identity, job, image, setting.at, setting.key)
-            elif image := _find_deployed_image(setting, candidates):
-                yield TagUse(identity, job, image, setting.at)
-            elif is_production and not _read_image_name(setting):
+                keys = find_digest_keys(team, release, setting.key, candidates)
+                found = [TagUse(identity, job, image, setting.at, setting.key, key) for key, image in keys.items()]
+            else:
+                image = _find_deployed_image(setting, candidates)
+                found = [TagUse(identity, job, image, setting.at)] if image else []
+            yield from found
+            if candidates and not found and not _read_image_name(setting):
+                place = f"{os.path.relpath(team.locate(setting.at))}:{setting.at.line}"
                 step.note(
-                    f"Job `{job.name}` deploys a tag in line {setting.at.line}, but its image is unknown. "
-                    "If you build this image, deploy its digest instead."
+                    f"{place} deploys a tag, but its image is unknown. If it is yours, deploy its digest instead."
                 )
 
 
@@ -72,7 +79,7 @@ def _read_image_name(setting: ImageSetting) -> str:
 def _find_deployed_image(setting: ImageSetting, candidates: Sequence[Image]) -> Image | None:
     """Return the image that a setting names. A tag without a name belongs to the only candidate, if there is just one."""
     name = split(setting.trace.text or "")[0]
-    if named := [each for each in candidates if each.name == name]:
+    if named := [each for each in candidates if each.name == normalize_name(name) or each.build.image == name]:
         return named[0]
     is_unambiguous = setting.form == "tag" and len({each.name for each in candidates}) == 1
     return candidates[0] if is_unambiguous else None
@@ -83,18 +90,17 @@ def use_digests(team: Team, uses: Sequence[TagUse], digest: Digest) -> Iterator[
     for same in group_by(uses, lambda use: (use.at.source, use.at.line)).values():
         file, number = team.read(same[0].at), same[0].at.line
         line: str | None = file.lines[number - 1]
-        for use in same:
-            line = _set_value(line, use.key, digest(use.image.short_name)) if line and use.key else line
-        if line and (names := [use.image.short_name for use in same if not use.key]):
-            line = _set_references(line, names, digest)
+        for key, values in group_by((use for use in same if use.key), lambda use: use.key).items():
+            line = line and _set_value(line, key, {use.digest_key: digest(use.image.short_name) for use in values})
+        if line and (images := [use.image for use in same if not use.key]):
+            line = _set_references(line, images, digest)
         is_script = same[0].at.pointer.endswith("/run")
         if line and (is_script or not _needs_shell(digest(same[0].image.short_name))):
             yield file.replace(number, number, "Use the digest instead of the tag.", [line])
         else:
-            references = dict.fromkeys(f"{use.image.name}@{digest(use.image.short_name)}" for use in same)
-            yield file.describe(
-                number, "Use the digest instead of the tag. A script gets it as follows:", [*references]
-            )
+            starts = {f"{use.digest_key}=" if use.key else f"{use.image.name}@": use.image for use in same}
+            texts = [start + digest(image.short_name) for start, image in starts.items()]
+            yield file.describe(number, "Use the digest instead of the tag. A script gets it as follows:", texts)
 
 
 def _needs_shell(digest: str) -> bool:
@@ -152,24 +158,24 @@ def _quote(line: str, position: int, digest: str) -> str | None:
     return digest if before.count('"') % 2 else f'"{digest}"'
 
 
-def _set_value(line: str, key: str, digest: str) -> str | None:
-    """Return a line with a Helm value for the digest instead of that for the tag, None if it does not show this value."""
+def _set_value(line: str, key: str, digests: dict[str, str]) -> str | None:
+    """Return a line with Helm values for digests instead of that for the tag, None if it does not show this value."""
     tag = rf"(?:{_EXPRESSION}|[\w.-])+"
     match = re.search(rf"(?<![\w.]){re.escape(key)}=(?:\"{tag}\"|'{tag}'|{tag})", line)
-    value = _quote(line, match.start(), digest) if match else None
-    if match is None or value is None or key.rpartition(".")[2] != "tag":
+    values = {name: match and _quote(line, match.start(), digest) for name, digest in digests.items()}
+    if match is None or None in values.values():
         return None
-    return f"{line[: match.start()]}{key.removesuffix('tag')}digest={value}{line[match.end() :]}"
+    return line[: match.start()] + ",".join(f"{name}={value}" for name, value in values.items()) + line[match.end() :]
 
 
-def _set_references(line: str, names: Sequence[str], digest: Digest) -> str | None:
-    """Return a line with digests in the references to some images, None if it shows none. `names`: their last parts."""
+def _set_references(line: str, images: Sequence[Image], digest: Digest) -> str | None:
+    """Return a line with digests in the references to some images, None if it shows none."""
     new = line
     for match in reversed(list(re.finditer(_REFERENCE, line))):
         # The name stays as it is written, so that `shop-$app` in a loop selects the digest of each image.
-        written = match["name"].rpartition("/")[2]
-        pattern = re.sub(_EXPRESSION, "*", written)
-        matching = {name for name in names if fnmatchcase(name, pattern)}
+        written = "-".join(match["name"].split("/")[-images[0].depth :])
+        pattern = re.sub(_EXPRESSION, "*", match["name"]).lower()
+        matching = {each.short_name for each in images if fnmatch.filter(list_spellings(each.name), pattern)}
         has_variable_part = "/" in match["name"] and _needs_shell(digest(written))
         if len(matching) == 1:
             [name] = matching

@@ -4,11 +4,13 @@ import posixpath
 import re
 from collections.abc import Iterator, Sequence
 
+from auditor.analysis.steps.images.build_context import GIT_CONTEXT
 from auditor.collect.starter.charts import Installation
 from auditor.collect.starter.commands import TagUse, describe_watch, list_tag_deployments, stop_waiting, use_digests
 from auditor.collect.starter.files import TextFile
+from auditor.collect.starter.images import Image
 from auditor.collect.starter.step import Edit, Step, Unsupported
-from auditor.collect.starter.team import GITHUB, SIGNING_ACTION, Image, Team
+from auditor.collect.starter.team import GITHUB, SIGNING_ACTION, Team
 from auditor.collect.starter.templating import fill
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import remove_label, repository_of
@@ -17,212 +19,255 @@ from auditor.model.record import group_by
 from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.yaml import Node
 
-_WATCHING_ACTION = ".github/actions/watch-rollout/action.yml"
-_DOWNLOAD = "- uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1"
+_WATCHING_ACTION = ".github/actions/watch-rollout"
+_CHECKOUT = "- uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1"
 _WATCH_MINUTES = 40
 _COMMIT = "${{ github.sha }}"
 _EXPRESSION = r"\$\{\{[^{}]*\}\}"
 
 
 class _JobFile:
-    """A job in its workflow file. Raises Unsupported if the job is in a called workflow."""
+    """A job in its workflow file. For a job in another repository, it is the job that calls this workflow."""
 
     def __init__(self, team: Team, job: Job) -> None:
-        self.file: TextFile = team.read(job.at)
-        node = self.file.find(job.at.pointer)
-        if node is None or node.get("steps") is None or "/" in remove_label(job.name):
-            raise Unsupported(f"Job `{job.name}` runs in a called workflow, which the starter does not edit.")
-        self.job, self.node, self.steps = job, node, list(node.children("steps"))
+        self.job, self.name, self.team = job, remove_label(job.name), team
+        self.file = team.read(team.evidence.pipeline[job.pipeline].at if job.isolated else job.at)
+        node = self.file.find(f"/jobs/{self.name.partition('/')[0]}" if job.isolated else job.at.pointer)
+        self.node = node or self.file.documents[0]
+        self.steps, self.callers = list(self.node.children("steps")), list(_list_callers(team, self.file))
+        self.signing_calls = [each for each in self.steps if each.text_at("uses").endswith(SIGNING_ACTION)]
+        has_ref = any(_uses(each, "actions/checkout") and each.get("with", "ref") for each in self.steps)
+        self.temporary_tag = "run-${{ github.run_id }}" if has_ref else _COMMIT  # the ref can be another commit
 
-    def find_step(self, at: At) -> Node:
-        """Return the step that contains a location. Raises Unsupported if it is in a script or action."""
+    def find_step(self, at: At) -> Node | None:
+        """Return the step that contains a location, or the only one that names its script or action."""
         match = re.match(rf"{re.escape(self.node.pointer)}/steps/(\d+)", at.pointer)
-        if match is None or at.source != self.job.at.source:
-            reason = f"Job `{self.job.name}` builds or deploys in a script file or local action."
-            raise Unsupported(reason, "Move this command to a step of the workflow.")
-        return self.steps[int(match[1])]
+        if match and self.team.locate(at) == self.file.path:
+            return self.steps[int(match[1])]
+        path = self.team.locate(at)
+        name = rf"(?<![\w.-]){re.escape(path.parent.name if path.stem == 'action' else path.name)}(?![\w./-])"
+        callers = [each for each in self.steps if re.search(name, each.text_at("uses") or each.text_at("run"))]
+        return callers[0] if len(callers) == 1 else None
 
-    def add_steps(self, after: Node, text: str, lines: Sequence[str]) -> Edit:
-        """Return the edit that inserts steps after another one."""
-        span = self.file.locate_item(after)
-        if span is None:
-            return self.file.describe(after.line, f"{text} After this step, add:", lines)
-        return self.file.add(span[1], text, lines, span[2])
+    def add_steps(self, index: int, text: str, lines: Sequence[str]) -> Edit:
+        """Return the edit that inserts steps at an index."""
+        neighbor = self.steps[max(index - 1, 0)]
+        if span := self.file.locate_item(neighbor):
+            return self.file.add(span[1] if index else span[0] - 1, text, lines, span[2])
+        return self.file.describe(neighbor.line, f"{text} {'After' if index else 'Before'} this step, add:", lines)
 
-    def require_checkout(self, before: Node) -> None:
-        """Raise Unsupported unless the workspace has the job's repository at a step. A local action needs it."""
-        checkouts = [each for each in self.steps[: self.steps.index(before)] if _uses(each, "actions/checkout")]
-        in_root = [each for each in checkouts if not each.get("with", "path")]
-        if not in_root or in_root[-1].get("with", "repository"):
-            reason = f"Job `{self.job.name}` does not check out its own repository, so it cannot call a local action."
-            raise Unsupported(reason, "Add `uses: actions/checkout` without `path` as its first step.")
-
-    def list_signing_calls(self) -> list[Node]:
-        """Return the steps that call the action of the starter."""
-        return [each for each in self.steps if each.text_at("uses") == f"./{posixpath.dirname(SIGNING_ACTION)}"]
+    def locate_action(self, step: Step, action: str, after: Node) -> str:
+        """Return the folder of a local action in the workspace, and add a checkout if the job has none. Raises
+        Unsupported if the job can build other files, because the provenance would name the wrong commit."""
+        checkouts = [each for each in self.steps[: self.steps.index(after)] if _uses(each, "actions/checkout")]
+        folders = {posixpath.normpath(it.text_at("with", "path")): it.text_at("with", "repository") for it in checkouts}
+        own = [folder for folder, repository in folders.items() if repository in {"", "${{ github.repository }}"}]
+        builds_other = any(each.other_commit for each in self.job.builds or ())
+        if not folders:
+            step.edit(self.add_steps(0, "Check out the action.", [_CHECKOUT]))
+        elif len(own) != 1 or "$" in own[0] or (len(folders) > 1 and builds_other):
+            hint = "In `uses`, name the action in the checkout that the job builds or deploys."
+            raise Unsupported(f"Job `{self.name}` has no single checkout of its repository.", hint)
+        return posixpath.normpath(posixpath.join(*own, action))
 
 
 def add_signing(step: Step, team: Team, images: Sequence[Image]) -> None:
     """Add the action that signs, and the edits that call it and deploy its digests."""
-    step_ids: dict[tuple[str, str], str] = {}
     for repository in dict.fromkeys(image.repository for image in images):
-        step.files[team.find_folder(repository) / SIGNING_ACTION] = fill("sign-and-attest.yml")
+        step.files[team.find_folder(repository) / SIGNING_ACTION / "action.yml"] = fill("sign-and-attest.yml")
+    uses = [each for each in list_tag_deployments(step, team, images) if each.job.product == GITHUB]
+    step_ids: dict[tuple[str, str], str] = {}
     for group in group_by(images, lambda image: (image.job.at.source, image.job.at.pointer)).values():
         job = _JobFile(team, group[0].job)
-        builds = group_by(group, lambda image: image.build.at.pointer.split("/")[:5][-1])  # by the number of the step
-        for number, same in enumerate(sorted(builds.values(), key=lambda same: same[0].build.at.line), 1):
-            identity = job.find_step(same[0].build.at).text_at("id") if same[0].build.step else _name_step(job, number)
-            step_ids |= {(each.job_id, each.short_name): identity for each in same}
-            if not team.has_starter(same[0]):
-                step.edit(*_allow_signing(job), *_push_temporary_tag(job, same, identity))
-                step.edit(_sign_build(job, same, identity))
-            elif job.list_signing_calls():  # the team can have made only some of the edits
-                step.edit(*_allow_signing(job), *_push_temporary_tag(job, same, identity))
-    uses = [each for each in list_tag_deployments(step, team, images) if each.job.product == GITHUB]
+        if team.has_starter(group[0]) and not (job.signing_calls and group[0].build.tags):
+            continue  # the team has placed the steps by hand
+        step.edit(*_allow_signing(job) if job.steps else ())
+        for number, same in enumerate(_group_by_step(job, group), 1):
+            identity = "push" if number == 1 else f"push-{number}"
+            if not job.signing_calls and any(each.text_at("id") == identity for each in job.steps):
+                identity = f"signed-{identity}"
+            with step.fall_back_to(_describe_signing(job, same[0], identity)):
+                identity = _sign_build(step, job, same, identity, uses)
+                step_ids |= {(each.job_id, each.short_name): identity for each in same}
     for same_job in group_by(uses, lambda use: use.job_id).values():
-        step.edit(*_deploy_digests(team, same_job, step_ids))
-    for image in (each for each in images if not team.has_starter(each)):
-        edited = {each.first for each in step.edits if each.path == team.locate(image.job.at)}
-        step.edit(*(each for each in _replace_lost_tags(_JobFile(team, image.job), image) if each.first not in edited))
+        text = "Deploy the signed digest instead of the tag. For an example, run `auditor explain digests.preflight_match`."
+        with step.fall_back_to(team.read(same_job[0].at).describe(same_job[0].at.line, text)):
+            step.edit(*_deploy_digests(team, same_job, step_ids))
     step.note("The action scans the image, and stops a release that has a high or critical vulnerability.")
-    step.note("The action adds one release tag. Other tags, such as `latest`, are no longer pushed.")
+    step.note("The action needs a login to the registry in Docker's configuration, as `docker push` does.")
     step.note("Sigstore's public log shows the names of the repository and the workflow.")
 
 
 def add_watch(step: Step, team: Team, installation: Installation) -> None:
-    """Add the action that waits for the Rollouts of a Helm release, and the edit that calls it."""
-    job = _JobFile(team, installation.job)
-    deployment = job.find_step(installation.touch.at)
-    step.files[team.find_folder(repository_of(installation.job_id)) / _WATCHING_ACTION] = fill("watch-rollout.yml")
-    inputs = [f"    {key}: {flow_style(value)}" for key, value in describe_watch(team, installation).items()]
-    job.require_checkout(deployment)
-    call = [*_call(_WATCHING_ACTION, deployment.text_at("if")), *inputs]
-    step.edit(
-        stop_waiting(job.file, installation.touch.at),
-        job.add_steps(deployment, "Wait for the rollout, and roll back if it fails.", call),
-    )
+    """Add the action that waits for the Rollouts of a Helm release, and the edits that call it."""
+    job, at = _JobFile(team, installation.job), installation.touch.at
+    folder = team.find_folder(repository_of(installation.job_id))
+    step.files[folder / _WATCHING_ACTION / "action.yml"] = fill("watch-rollout.yml")
+    inputs = {key: flow_style(value) for key, value in describe_watch(team, installation).items()}
+    step.edit(stop_waiting(team.read(at), at))
+    text, deployment = "Wait for the rollout, and roll back if it fails.", job.find_step(at)
+    advice = f"{text} Give the job a `concurrency` group, and add this step after the deployment to production:"
+    with step.fall_back_to(job.file.describe(job.node.line, advice, _call(_WATCHING_ACTION, "", inputs))):
+        if deployment is None or len(job.callers) > 1 or job.node.get("strategy"):
+            raise Unsupported(f"Job `{job.name}` has no step that deploys only this release.")
+        call = _call(job.locate_action(step, _WATCHING_ACTION, deployment), deployment.text_at("if"), inputs)
+        step.edit(job.add_steps(job.steps.index(deployment) + 1, text, call), *_run_one_at_a_time(job))
+        if deployment.get("env") is not None or deployment.get("with") is not None:
+            step.note(f"If only one step of job `{job.name}` gets the kubeconfig, pass it to the new step too.")
     if (limit := job.node.text_at("timeout-minutes")).isdecimal():
         text = "Give the job time for the rollout. If it is canceled, nothing rolls back."
         step.edit(job.file.set_entry(job.node, text, [f"timeout-minutes: {int(limit) + _WATCH_MINUTES}"]))
-    if deployment.get("env") is not None or deployment.get("with") is not None:
-        step.note(
-            f"If only the deploying step of job `{job.job.name}` gets the kubeconfig, pass it to the new step too."
-        )
+
+
+def _run_one_at_a_time(job: _JobFile) -> Iterator[Edit]:
+    """Yield the edits after which a release neither overlaps nor cancels the previous one."""
+    text = "Let a release wait for the previous one."
+    group = job.node.text_at("concurrency", "group") or job.node.text_at("concurrency")
+    if not group or "${{" in group:  # runs for two commits or tags could have different groups
+        release = next((each.name for each in job.job.releases or () if each.name), "helm")
+        group = re.sub(r"[^\w.-]+", "-", f"release-{release}-{job.job.environment or 'production'}")
+    yield job.file.set_entry(job.node, text, [f"concurrency: {flow_style(group)}"], "runs-on")
+    for file, pointer in [(job.file, ""), *((file, it) for file, node in job.callers for it in ("", node.pointer))]:
+        if (node := file.find(f"{pointer}/concurrency")) and node.text_at("cancel-in-progress") == "true":
+            yield file.set_entry(node, text, ["cancel-in-progress: false"])
+
+
+def _list_callers(team: Team, file: TextFile, depth: int = 10) -> Iterator[tuple[TextFile, Node]]:
+    """Yield the jobs that call a workflow, also through other ones. GitHub allows 10 levels."""
+    for other in map(team.read, sorted(file.path.parent.glob("*.y*ml"))) if "workflow_call" in file.text else ():
+        for _, node in (pair for root in other.documents for pair in root.pairs("jobs")):
+            if depth and node.text_at("uses") == f"./.github/workflows/{file.path.name}":
+                yield from ((other, node), *_list_callers(team, other, depth - 1))
 
 
 def _uses(step: Node, action: str) -> bool:
     return step.text_at("uses").lower().startswith(f"{action}@")
 
 
-def _call(action: str, condition: str) -> list[str]:
-    """Return the first lines of a step that calls a local action."""
-    lines = [f"- uses: ./{posixpath.dirname(action)}"]
-    if condition:
-        lines.append(f"  if: {flow_style(condition)}")
-    return [*lines, "  with:"]
+def _call(action: str, condition: str, inputs: dict[str, str]) -> list[str]:
+    """Return a step that calls a local action. The values of the inputs are YAML."""
+    lines = [f"- uses: ./{action}", *([f"  if: {flow_style(condition)}"] if condition else []), "  with:"]
+    return [*lines, *(f"    {key}: {value}" for key, value in inputs.items())]
 
 
-def _name_step(job: _JobFile, number: int) -> str:
-    name = "push" if number == 1 else f"push-{number}"
-    is_own = any(f"steps.{name}.outputs" in each.text_at("with", "digest") for each in job.list_signing_calls())
-    return f"signed-{name}" if not is_own and any(each.text_at("id") == name for each in job.steps) else name
+def _group_by_step(job: _JobFile, images: Sequence[Image]) -> list[list[Image]]:
+    """Return the images that share their new steps. A matrix or a called workflow runs one step for several images."""
+    groups = group_by(images, lambda it: (it.build.at.line, "" if it.build.matrix or job.callers else it.name))
+    return [same for _, same in sorted(groups.items())]
 
 
 def _allow_signing(job: _JobFile) -> Iterator[Edit]:
-    """Yield the edit that lets only this job request an identity token."""
-    text, own = "Let the job sign without a key.", job.node.get("permissions")
-    granted = own or job.file.find("/permissions")
-    if granted is not None and granted.text == "write-all":
-        return
-    scopes = {key: value.text for key, value in granted.pairs()} if granted else {}
-    if scopes.get("id-token") == "write":
-        return
-    if granted is None or granted.entries is None:
-        text += " The job loses each permission that is not listed, so add those that it needs."
-        scopes = {"contents": "read", "packages": "write"}
-    if own is not None and job.file.is_block(own):
-        yield job.file.set_entry(own, text, ["id-token: write"])
-    else:  # the permissions of a job replace those of its workflow
-        line = f"permissions: {flow_style(scopes | {'id-token': 'write'})}"
-        yield job.file.set_entry(job.node, text, [line], "runs-on")
+    """Yield the edits that let a job request an identity token. A called job gets at most what each caller grants."""
+    for file, node in [(job.file, job.node), *job.callers]:
+        text, own = "Let the job sign without a key.", node.get("permissions")
+        granted = own or file.find("/permissions")
+        scopes = {key: value.text for key, value in granted.pairs()} if granted else {}
+        inherits = granted is None and file.path.name not in job.job.pipeline and "workflow_call" in file.text
+        if inherits or scopes.get("id-token") == "write" or (granted and granted.text == "write-all"):
+            continue
+        if granted is None or granted.entries is None:
+            text += " The job loses each permission that is not listed, so add those that it needs."
+            scopes = {"contents": "read", "packages": "write"}
+        if own is not None and file.is_block(own):
+            yield file.set_entry(own, text, ["id-token: write"])
+        else:  # the permissions of a job replace those of its workflow
+            line = f"permissions: {flow_style(scopes | {'id-token': 'write'})}"
+            yield file.set_entry(node, text, [line], "runs-on" if node is job.node else "uses")
 
 
-def _push_temporary_tag(job: _JobFile, images: Sequence[Image], identity: str) -> Iterator[Edit]:
-    """Yield the edits for one step that builds. `images`: one for each job of a matrix. `identity`: ID of the step that
-    outputs the digest."""
+def _needs_tags(images: Sequence[Image], uses: Sequence[TagUse]) -> bool:
+    """Return whether a deployment may depend on a tag such as `latest` that no edit replaces with the digest."""
+    if own := [each for each in uses if each.image.name in {image.name for image in images}]:
+        return any(each.job.pipeline != each.image.job.pipeline for each in own)
+    running = [it for image in images for it in image.job.production_images or () if it.name == image.name]
+    return not running or any(each.selected_by in {"tag", "unknown"} for each in running)
+
+
+def _describe_signing(job: _JobFile, image: Image, identity: str) -> Edit:
+    """Return the instruction for an image whose steps the starter cannot place."""
+    place, build = f"In job `{job.name}`, add these steps after the push:", job.find_step(image.build.at)
+    if not job.steps:
+        place = f"After job `{job.name}`, add a job with `id-token: write`, a checkout, a login and these steps:"
+    lines = _sign_tag(job, SIGNING_ACTION, "", _list_inputs(image.name, image.short_name, identity, job.temporary_tag))
+    return job.file.describe((build or job.node).line, f"Push it as `{image.name}:{job.temporary_tag}`. {place}", lines)
+
+
+def _list_inputs(name: str, short_name: str, identity: str, tag: str) -> dict[str, str]:
+    digest, tag = f"${{{{ steps.{identity}.outputs.digest }}}}", tag if "${{" in tag else flow_style(tag)
+    return {"image": name, "digest": digest, "tag": tag, "artifact": f"digest-{short_name}"}
+
+
+def _sign_tag(job: _JobFile, action: str, condition: str, inputs: dict[str, str]) -> list[str]:
+    """Return the steps that read the digest of the temporary tag, and sign it."""
+    values = {"ID": inputs["digest"].split(".")[1], "IMAGE": f"{inputs['image']}:{job.temporary_tag}"}
+    text = fill("read-digest.yml", CONDITION=condition and f"  if: {flow_style(condition)}", **values)
+    return [*text.splitlines(), *_call(action, condition, inputs)]
+
+
+def _sign_build(step: Step, job: _JobFile, images: Sequence[Image], identity: str, uses: Sequence[TagUse]) -> str:
+    """Add the edits for one step that builds, and return the ID of the step that outputs the digest. `images`: one for
+    each run of the step. If the job already calls the action, only other edits can be missing."""
     first, build = images[0].build, job.find_step(images[0].build.at)
-    temporary, inputs = f"{_find_written_name(job, images, build)}:{_COMMIT}", build.get("with")
+    if build is None or not first.tags:
+        raise Unsupported(f"The starter cannot edit the step that pushes `{images[0].name}`.")
+    if first.other_commit and not first.context and job.temporary_tag == _COMMIT:  # such as a Git address
+        raise Unsupported(f"The step builds `{first.other_commit.name}`.", "Pass its commit to the action as `commit`.")
+    if any(each.verb == "deploy" and job.find_step(each.at) is build for each in job.job.touches or ()):
+        raise Unsupported(f"One step pushes and deploys `{images[0].name}`.", "Split it into two steps.")
+    (name, short_name), action = _find_written_name(job, images, build), job.locate_action(step, SIGNING_ACTION, build)
+    temporary, inputs = f"{name}:{job.temporary_tag}", build.get("with")
+    keeps_tags, done = _needs_tags(images, uses), job.team.has_starter(images[0])
     if _uses(build, "docker/build-push-action") and inputs is not None:
-        if other := _find_second_name(images[0], build):
-            reason = f"The step that pushes `{images[0].name}` would no longer push `{other}`."
-            raise Unsupported(reason, "Copy the image to this name in a later step.")
-        if not build.text_at("id"):
-            yield job.file.set_entry(build, "Name the step that pushes.", [f"id: {identity}"], "uses")
-        if inputs.text_at("tags").strip() != temporary:
+        pushed = {each.image for each in job.job.builds or () if job.find_step(each.at) is build}
+        if len(pushed) > 1 and not first.matrix:  # the step also pushes to a mirror
+            keeps_tags, identity = True, f"push-{job.steps.index(build)}-all"
+        if not keeps_tags and inputs.text_at("tags").strip() != temporary:
             value = temporary if job.file.is_block(inputs) else flow_style(temporary)
-            yield job.file.set_entry(inputs, "Push only a temporary tag.", [f"tags: {value}"])
-    elif any(
-        each.verb == "deploy" and each.at.pointer.startswith(f"{build.pointer}/") for each in job.job.touches or ()
-    ):
-        raise Unsupported(f"One step of job `{job.job.name}` builds and deploys.", "Split it into two steps.")
-    elif not any("sha" in tag.lower() for tag in first.tags) or not job.list_signing_calls():
-        text = f"Push the image only as `{temporary}`. Set your release tag as `tag` of the new step."
-        yield job.file.describe(first.at.line, text)
+            step.edit(job.file.set_entry(inputs, "Push only a temporary tag.", [f"tags: {value}"]))
+            step.note("The action adds one release tag. Other tags, such as `latest`, are no longer pushed.")
+            step.edit(*(edit for image in images for edit in _replace_lost_tags(job, image, build, uses)))
+        if not build.text_at("id"):
+            step.edit(job.file.set_entry(build, "Name the step that pushes.", [f"id: {identity}"], "uses"))
+        identity = build.text_at("id") or identity
+        values = _list_inputs(name, short_name, identity, _find_release_tag(job, inputs.text_at("tags")))
+        # Without a folder as its context, this action builds the commit of the run, whatever the job checks out.
+        if job.temporary_tag != _COMMIT and (inputs.text_at("context") or GIT_CONTEXT).startswith(GIT_CONTEXT):
+            values["commit"] = _COMMIT
+        lines = _call(action, _find_condition(build), values)
+    else:
+        tags = {re.sub(r"\$\{?GITHUB_SHA\}?|\$\{\{ *github\.sha *\}\}", _COMMIT, tag) for tag in first.tags}
+        if job.temporary_tag not in tags or not (keeps_tags or done or len(tags) == 1):
+            text = f"Push the image only as `{temporary}`. Set your release tag as `tag` of the new step."
+            step.edit(job.file.describe(build.line, f"Also push the image as `{temporary}`." if keeps_tags else text))
+        lines = _sign_tag(job, action, build.text_at("if"), _list_inputs(name, short_name, identity, job.temporary_tag))
+    text = "Scan, sign and attest the image, and then add its release tag."
+    step.edit(None if done else job.add_steps(job.steps.index(build) + 1, text, lines))
+    return identity
 
 
-def _find_second_name(image: Image, build: Node) -> str:
-    """Return another name under which a step pushes an image, such as that of a mirror. "" for a matrix."""
-    names = (each.image for each in image.job.builds or () if each.at.pointer.startswith(f"{build.pointer}/"))
-    return "" if image.build.matrix else next((name for name in names if name != image.build.image), "")
-
-
-def _replace_lost_tags(job: _JobFile, image: Image) -> Iterator[Edit]:
-    """Yield an instruction for each later line with a tag such as `latest`. A test would run an earlier image."""
-    build = job.find_step(image.build.at)
+def _replace_lost_tags(job: _JobFile, image: Image, build: Node, uses: Sequence[TagUse]) -> Iterator[Edit]:
+    """Yield an instruction for each other line with a tag such as `latest`. A test would run an earlier image."""
     lost = set(image.build.tags) - {_find_release_tag(job, build.text_at("with", "tags"))}
     first, last, _ = job.file.locate_item(build) or (build.line, build.line, 0)
     for number, line in enumerate(job.file.lines, 1):
-        match = re.search(rf"/{re.escape(image.short_name)}:(\w[\w.-]*+)(?!\$)", line)
-        if match and match[1] in lost and not first <= number <= last:
-            yield job.file.describe(number, f"The tag `{match[1]}` is no longer pushed. Use `{_COMMIT}` instead.")
+        match = re.search(rf"/{re.escape(posixpath.basename(image.name))}:(\w[\w.-]*+)(?!\$)", line)
+        if match and match[1] in lost and not first <= number <= last and all(it.at.line != number for it in uses):
+            yield job.file.describe(number, f"The tag `{match[1]}` is no longer pushed. Use the digest instead.")
 
 
-def _sign_build(job: _JobFile, images: Sequence[Image], identity: str) -> Edit:
-    """Return the edit that calls the action after a step that builds."""
-    build = job.find_step(images[0].build.at)
-    job.require_checkout(build)
-    name = _find_written_name(job, images, build)
-    lines: list[str] = []
-    if _uses(build, "docker/build-push-action"):
-        tag, condition = _find_release_tag(job, build.text_at("with", "tags")), _find_condition(build)
-    else:
-        tag, condition = _COMMIT, build.text_at("if")
-        lines += _read_digest(identity, f"{name}:{_COMMIT}", condition)
-    lines += [
-        *_call(SIGNING_ACTION, condition),
-        f"    image: {name}",
-        f"    digest: ${{{{ steps.{identity}.outputs.digest }}}}",
-        f"    tag: {tag if tag.startswith('${{') else flow_style(tag)}",
-        f"    artifact: digest-{re.split(r'/(?![^{]*}})', name)[-1] if images[0].build.matrix else images[0].short_name}",
-    ]
-    return job.add_steps(build, "Scan, sign and attest the image, and then add its release tag.", lines)
-
-
-def _find_written_name(job: _JobFile, images: Sequence[Image], build: Node) -> str:
-    """Return the name of the image that is right in each job of a matrix."""
+def _find_written_name(job: _JobFile, images: Sequence[Image], build: Node) -> tuple[str, str]:
+    """Return the name and the short name of an image that are right in each run of a step. Raises Unsupported."""
     first, matrix = images[0], images[0].build.matrix
-    if not first.build.tags:
-        raise Unsupported(f"Job `{job.job.name}` pushes one platform of `{first.name}`, and another job combines them.")
-    if matrix and matrix.image.count("/") == first.name.count("/"):
-        if re.fullmatch(r"[\w./:-]*", re.sub(r"\$\{\{ [\w.-]+ \}\}", "", matrix.image), re.ASCII):
-            return matrix.image
-    elif not matrix and len({each.name for each in images}) == 1:
-        written = (each.rpartition(":")[0] for each in _split_tags(build.text_at("with", "tags")))
-        return next((each for each in written if re.fullmatch(r"\$\{\{ (?:env|vars)\.\w+ \}\}", each)), first.name)
-    reason = f"One step of job `{job.job.name}` pushes several images, and no single expression names them."
-    raise Unsupported(
-        reason, "Write the name as in `ghcr.io/my-org/${{ matrix.app }}`, or give each image its own step."
-    )
+    names = {each.rpartition(":")[0] for each in _split_tags(build.text_at("with", "tags"))}
+    written = matrix.image if matrix else names.pop() if len(names) == 1 else ""
+    is_expression = "${{" in written and re.fullmatch(r"(?:[\w./:-]|\$\{\{ *[\w.-]+ *\}\})+", written, re.ASCII)
+    if not matrix and len({each.name for each in images}) == 1:
+        return written if is_expression else first.name, first.short_name
+    parts = re.split(r"/(?![^{]*})", written)
+    if is_expression and len(parts) == first.build.image.count("/") + 1:
+        return written, "-".join(parts[-first.depth :])
+    reason = f"One step pushes `{first.name}` and other images, and no single expression names them."
+    raise Unsupported(reason, "Replace the names in the new steps with your expression.")
 
 
 def _split_tags(text: str) -> list[str]:
@@ -230,12 +275,13 @@ def _split_tags(text: str) -> list[str]:
 
 
 def _find_release_tag(job: _JobFile, tags: str) -> str:
-    """Return the tag that the action adds, as it is written. It is the commit if the step has no other."""
+    """Return the tag that the action adds, as it is written. It is the temporary one if the step has no other."""
     for step in job.steps:
         if _uses(step, "docker/metadata-action") and f"steps.{step.text_at('id')}.outputs.tags" in tags:
             return f"${{{{ steps.{step.text_at('id')}.outputs.version }}}}"
     written = (re.fullmatch(rf".+:((?:{_EXPRESSION}|[\w.-])+)", each) for each in _split_tags(tags))
-    return next((match[1] for match in written if match and match[1] not in {"latest", _COMMIT}), _COMMIT)
+    others = sorted((match[1] for match in written if match and match[1] != "latest"), key=_COMMIT.__eq__)
+    return others[0] if others else job.temporary_tag
 
 
 def _find_condition(build: Node) -> str:
@@ -245,48 +291,23 @@ def _find_condition(build: Node) -> str:
     return " && ".join(f"({part})" for part in parts) if len(parts) > 1 else "".join(parts)
 
 
-def _read_digest(identity: str, reference: str, condition: str) -> list[str]:
-    return [
-        f"- id: {identity}",
-        *([f"  if: {flow_style(condition)}"] if condition else []),
-        "  env:",
-        f"    IMAGE: {reference}",
-        "  run: |",
-        """    digest=$(docker buildx imagetools inspect "$IMAGE" --format '{{json .Manifest}}' | jq -er .digest)""",
-        '    echo "digest=$digest" >> "$GITHUB_OUTPUT"',
-    ]
-
-
 def _deploy_digests(team: Team, uses: Sequence[TagUse], step_ids: dict[tuple[str, str], str]) -> Iterator[Edit]:
-    """Yield the edits for one job that deploys."""
-    identity, fact = uses[0].job_id, uses[0].job
-    own = [each for each in uses if each.image.job_id == identity]
-    later = [each for each in uses if each.image.job_id in (fact.after or ())]
+    """Yield the edits for one job that deploys. `step_ids`: the job and the short name of each image whose steps are
+    placed -> the step that outputs its digest."""
+    identity, job = uses[0].job_id, _JobFile(team, uses[0].job)
+    placed = [each for each in uses if (each.image.job_id, each.image.short_name) in step_ids]
+    own = [each for each in placed if each.image.job_id == identity]
+    later = [each for each in placed if each.image.job_id in (job.job.after or ())]
+    if not job.steps or {each.at for each in uses} - {each.at for each in (*own, *later)}:
+        raise Unsupported(f"Job `{job.name}` does not get the digest from an earlier step of its run.")
+    if len(job.callers) > 1 or any(team.locate(each.at) != job.file.path for each in uses):
+        raise Unsupported(f"Job `{job.name}` deploys with a script, action or workflow that other jobs can also use.")
     yield from use_digests(team, own, lambda name: f"${{{{ steps.{step_ids.get((identity, name))}.outputs.digest }}}}")
-    for use in (each for each in uses if each not in own and each not in later):
-        text = (
-            "Deploy the digest that the release signed. For an example, run `auditor explain digests.preflight_match`."
-        )
-        yield team.read(use.at).describe(use.at.line, text)
-    if not later:
-        return
-    job = _JobFile(team, fact)
-    names = sorted({each.image.short_name for each in later})
-    # A command continues if `$(cat …)` in its argument fails, and would deploy an empty digest.
-    guard = f'- run: cat "$RUNNER_TEMP"/digest-{{{",".join(names)}}}/digest.txt # fails if a digest is missing'
-    # If a pattern matches only one artifact, the action creates no folder for it.
-    inputs = (
-        [f"    name: digest-{names[0]}", f"    path: ${{{{ runner.temp }}}}/digest-{names[0]}"]
-        if len(names) == 1
-        else ["    pattern: digest-*", "    path: ${{ runner.temp }}", guard]
-    )
-    first = min(job.steps.index(job.find_step(each.at)) for each in later)
-    lines, text = [_DOWNLOAD, "  with:", *inputs], "Download the digests."
-    downloads = (each.text_at("with", "name") or each.text_at("with", "pattern") for each in job.steps[:first])
-    if inputs[0].partition(": ")[2] not in downloads:
-        yield (
-            job.add_steps(job.steps[first - 1], text, lines)
-            if first
-            else job.file.describe(job.steps[0].line, f"{text} Before this step, add:", lines)
-        )
-    yield from use_digests(team, later, lambda name: f'$(cat "$RUNNER_TEMP/digest-{name}/digest.txt")')
+    if names := sorted({each.image.short_name for each in later}):
+        # If a pattern matches only one artifact, the action creates no folder for it.
+        lines = fill("download-digests.yml" if names[1:] else "download-digest.yml", NAMES=",".join(names)).splitlines()
+        first = min((job.steps.index(found) for each in later if (found := job.find_step(each.at))), default=0)
+        downloads = (each.text_at("with", "name") or each.text_at("with", "pattern") for each in job.steps[:first])
+        if lines[2].partition(": ")[2] not in downloads:
+            yield job.add_steps(first, "Download the digests.", lines)
+        yield from use_digests(team, later, lambda name: f'$(cat "$RUNNER_TEMP/digest-{name}/digest.txt")')

@@ -17,9 +17,11 @@ from auditor.collect.starter.commands import (
     stop_waiting,
     use_digests,
 )
+from auditor.collect.starter.files import TextFile
+from auditor.collect.starter.images import Image
 from auditor.collect.starter.signers import find_builder
 from auditor.collect.starter.step import TOOLS_IMAGE, Edit, Step, Unsupported, check_name
-from auditor.collect.starter.team import GITHUB, SIGNING_SCRIPT, Image, Team
+from auditor.collect.starter.team import GITHUB, SIGNING_SCRIPT, Team
 from auditor.collect.starter.templating import fill
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import repository_of
@@ -27,11 +29,13 @@ from auditor.model.record import group_by
 from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.images import parse, split
 from auditor.readers.text.redact import remove_secrets
+from auditor.readers.text.yaml import Node
 from auditor.words import clip
 
 _PUSH, _CHECK, _WATCH = "ci/push-image.sh", "ci/check-release.sh", "ci/watch-rollout.sh"
 _NO_DIGEST = "sha256:" + "0" * 64
 """No image has this digest, so production waits until the team sets the real one."""
+_REGISTRY_SECRETS = ("REGISTRY_USERNAME", "REGISTRY_PASSWORD")
 _OUTPUT = "outputs: {digest: IMAGE_DIGEST}"
 _BUILD_OPTIONS = {"dockerfile": "--file", "platforms": "--platform", "build-args": "--build-arg"}
 """Input of the plugin that builds -> the option of `docker buildx build`."""
@@ -86,21 +90,25 @@ def add_signing(step: Step, team: Team, images: Sequence[Image]) -> None:
         unfinished = [each for each in own if not each.build.digest_output]
         if not unsigned and not unfinished and not uses:
             continue
-        login, fact = _find_login(team, own), team.evidence.repository.get(repository)
+        login, fact = _find_login(step, team, own), team.evidence.repository.get(repository)
         source = f"https://{check_name(fact.remote if fact and fact.remote else repository, 'repository')}"
         values = {"LOGIN": login.format("crane auth login"), "SOURCE": source, "BUILDER": find_builder(team)}
         step.files[folder / SIGNING_SCRIPT] = fill("sign-and-attest.sh", **values)
         if unfinished:
             step.files[folder / _PUSH] = fill("push-image.sh", LOGIN=login.format("docker login"))
         for image in own:
-            step.edit(
-                *_push_temporary_tag(step, team, image), *(_sign(team, image, login) if image in unsigned else ())
-            )
+            commands = [f"sh {_PUSH} {image.name} CONTEXT", f"sh {SIGNING_SCRIPT} {image.name} DIGEST TAG"]
+            text = f"Let the job run the first command with `{_OUTPUT}`, and a later job `sign-{image.short_name}` the second:"
+            with step.fall_back_to(team.read(image.job.at).describe(image.job.at.line, text, commands)):
+                step.edit(*_push_temporary_tag(step, team, image))
+                step.edit(*(_sign(team, image, login) if image in unsigned else ()))
         for same_job in group_by((each for each in uses if each.image in own), lambda use: use.job_id).values():
             if any(each.job.pipeline != each.image.job.pipeline for each in same_job):
                 step.files[folder / _CHECK] = fill("check-release.sh", LOGIN=values["LOGIN"])
                 step.note("Before each deployment, set `RELEASED_DIGEST_…` to the digest that the signing job printed.")
-            step.edit(*_deploy_digests(team, same_job, login))
+            instruction = team.read(same_job[0].at).describe(same_job[0].at.line, "Deploy the signed digest.")
+            with step.fall_back_to(instruction):
+                step.edit(*_deploy_digests(team, same_job, login))
         elsewhere = (each for each in uses if each.image in own and each.job.pipeline != each.image.job.pipeline)
         for same_pipeline in group_by(elsewhere, lambda use: use.job.pipeline).values():
             step.edit(_name_released_digests(team, same_pipeline))
@@ -130,6 +138,8 @@ def add_watch(step: Step, team: Team, installation: Installation) -> None:
         stop_waiting(job.file, installation.touch.at),
         job.add_job(f"watch-{arguments['release']}", text, job.stage, [job.name], keys),
     )
+    text = "Let a release wait for the previous one."
+    step.edit(job.file.set_entry(job.file.documents[0], text, ["concurrency: serial"], "stages"))
 
 
 def _find_tools_image(team: Team) -> str:
@@ -155,28 +165,28 @@ def _quote(text: str) -> str:
     return f'"{text}"'
 
 
-def _find_login(team: Team, images: Sequence[Image]) -> _Login:
+def _find_login(step: Step, team: Team, images: Sequence[Image]) -> _Login:
+    """Return the login of the builds. If they have several, or one that a script cannot repeat, name new secrets."""
     logins = set()
     for image in images:
-        job = _JobFile(team, image.job)
-        inputs = (
-            re.fullmatch(r"\$\{\{ *(\w+) *\}\}", job.node.text_at("with", key)) for key in ("username", "password")
-        )
-        secrets = [match[1] for match in inputs if match]
-        has_login = bool(job.node.text_at("with", "password"))
-        if job.node.get("uses") is None:  # a script shows the login in its command
-            script = "\n".join(job.node.texts_at("script"))
+        node = team.read(image.job.at).find(image.job.at.pointer)
+        if node is None or node.get("uses") is None:  # a script shows the login in its command
+            script = "\n".join(node.texts_at("script") if node else ())
             if _PUSH in script:
                 script = team.read(team.find_folder(image.repository) / _PUSH).text
             match = re.search(r"\$\{?(\w+)\}?\"? *\|.* login .*(?:-u|--username)[ =]\"?\$\{?(\w+)", script)
             secrets, has_login = [match[2], match[1]] if match else [], " login " in script
-        if has_login and len(secrets) != 2:
-            hint = "Store the user name and the password as secrets. In a script, use `--password-stdin`."
-            raise Unsupported(f"The starter's scripts cannot use the login of job `{job.name}`.", hint)
-        logins.add(_Login(parse(image.name).registry, tuple(secrets) if has_login else ()))
-    if len(logins) > 1:
-        raise Unsupported("The builds use several registries or logins, but the starter's scripts have only one.")
-    return logins.pop()
+        else:
+            inputs = (
+                re.fullmatch(r"\$\{\{ *(\w+) *\}\}", node.text_at("with", key)) for key in ("username", "password")
+            )
+            secrets, has_login = [each[1] for each in inputs if each], bool(node.text_at("with", "password"))
+        usable = tuple(secrets) if len(secrets) == 2 else _REGISTRY_SECRETS
+        logins.add(_Login(parse(image.name).registry, usable if has_login else ()))
+    login = min(logins)._replace(secrets=_REGISTRY_SECRETS) if len(logins) > 1 else logins.pop()
+    if login.secrets == _REGISTRY_SECRETS:
+        step.note(f"The scripts log in only to {login.registry}, with the secrets {' and '.join(login.secrets)}.")
+    return login
 
 
 def _push_temporary_tag(step: Step, team: Team, image: Image) -> Iterator[Edit]:
@@ -184,6 +194,8 @@ def _push_temporary_tag(step: Step, team: Team, image: Image) -> Iterator[Edit]:
     job = _JobFile(team, image.job)
     if image.build.digest_output:
         return
+    if not image.build.tags:
+        raise Unsupported(f"The starter cannot tell which command of job `{job.name}` pushes `{image.name}`.")
     if len([each for each in image.job.builds or () if each.pushes]) > 1:
         raise Unsupported(f"Job `{job.name}` pushes several images.", "Give each image its own job.")
     text, inputs = "Push a temporary tag, and output the digest.", job.node.get("with")
@@ -280,23 +292,23 @@ def _use_outputs(team: Team, job: _JobFile, uses: Sequence[TagUse], outputs: dic
     elif uses:  # gocdnext does not fill outputs into a script
         yield from use_digests(team, uses, lambda name: f"${_name_variable('DIGEST', name)}")
         lines = [f"{_name_variable('DIGEST', name)}: {output}" for name, output in outputs.items()]
-        yield _add_variables(job, job.node.pointer, "Pass the digest to the script.", lines, "stage")
+        yield _add_variables(job.file, job.node, "Pass the digest to the script.", lines, "stage")
 
 
-def _add_variables(job: _JobFile, pointer: str, text: str, lines: Sequence[str], after: str) -> Edit:
-    """Return the edit that adds variables to the job or pipeline with a pointer."""
-    owner = job.file.find(pointer) or job.node
+def _add_variables(file: TextFile, owner: Node, text: str, lines: Sequence[str], after: str) -> Edit:
+    """Return the edit that adds variables to a job or pipeline."""
     if (variables := owner.get("variables")) is not None and variables.entries:
-        return job.file.set_entry(variables, text, lines)
-    return job.file.set_entry(owner, text, ["variables:", *(f"  {line}" for line in lines)], after)
+        return file.set_entry(variables, text, lines)
+    return file.set_entry(owner, text, ["variables:", *(f"  {line}" for line in lines)], after)
 
 
 def _name_released_digests(team: Team, uses: Sequence[TagUse]) -> Edit | None:
     """Return the edit that adds the missing variables for the digests to a pipeline that deploys."""
-    job = _JobFile(team, uses[0].job)
+    file = team.read(uses[0].job.at)
     names = dict.fromkeys(_name_variable("RELEASED_DIGEST", each.image.short_name) for each in uses)
-    lines = [f"{name}: {_NO_DIGEST}" for name in names if job.file.find(f"/variables/{name}") is None]
-    return _add_variables(job, "", "Name the released digest.", lines, "name") if lines else None
+    lines = [f"{name}: {_NO_DIGEST}" for name in names if file.find(f"/variables/{name}") is None]
+    root = file.find()
+    return _add_variables(file, root, "Name the released digest.", lines, "name") if lines and root else None
 
 
 def _deploy_digests(team: Team, uses: Sequence[TagUse], login: _Login) -> Iterator[Edit | None]:

@@ -1,11 +1,14 @@
 """Write the admission policies of the starter, and the delivery that applies them."""
 
 import posixpath
+import re
 import shlex
 import textwrap
 from collections.abc import Iterable, Sequence
 from pathlib import Path
 
+from auditor.analysis.vocabulary.stages import names_other_environment
+from auditor.collect.starter.images import list_spellings
 from auditor.collect.starter.manifests import add_resources, find_kustomization
 from auditor.collect.starter.signers import ISSUER, Signer
 from auditor.collect.starter.step import Step, check_name
@@ -13,15 +16,14 @@ from auditor.collect.starter.team import Runner, Team
 from auditor.collect.starter.templating import fill
 from auditor.errors import UsageError
 from auditor.model.facts.deliveries import Delivery
-from auditor.model.record import group_by
 from auditor.readers.text.flow_style import flow_style
 from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.yaml import Node
+from auditor.words import join_quoted
 
 _FOLDERS = ("cluster", "admission-policies")
 """The second name applies if a new delivery for the first one would also apply other files."""
 _BUILDER_ID = "extractPayload(image, attestations.provenance).predicate.runDetails.builder.id"
-_DRY_RUN = "kubectl get pods -n {} -o json | kubectl replace --dry-run=server -f -"
 
 
 def add_warning_policies(step: Step, team: Team, signers: Sequence[Signer]) -> dict[Signer, Path]:
@@ -35,8 +37,17 @@ def add_warning_policies(step: Step, team: Team, signers: Sequence[Signer]) -> d
     folders = {}
     for signer in signers:
         runners = team.list_runners(signer.images)
-        folders[signer] = folder = _prepare_folder(step, team, runners[0], signer.name)
-        _add_policy(step, team, folder / f"{signer.name}-images.yaml", _format_policy(team, signer, runners))
+        if runners:
+            folder = _prepare_folder(step, team, runners[0], signer.name)
+            namespaces = _list_namespaces(team, (each.namespace for each in runners))
+        else:
+            folder, namespaces = team.find_folder(signer.repository) / _FOLDERS[0], _guess_namespaces(team)
+            step.note(
+                f"No manifest for production was found that runs {join_quoted(signer.images)}. Check that its policy has "
+                f"your namespaces ({', '.join(namespaces)}). Then move `{folder.name}/` to your manifests, or apply it."
+            )
+        folders[signer] = folder
+        _add_policy(step, team, folder / f"{signer.name}-images.yaml", _format_policy(signer, namespaces))
     step.note(
         "The policy needs Kyverno 1.19. Even while it only warns, Kyverno adds digests to the images of new Pods."
     )
@@ -63,7 +74,8 @@ def enforce(step: Step, team: Team) -> None:
     own = [each for each in team.runners if each.is_deployment] + team.list_runners([it.name for it in team.images])
     names = (f"{each.kind.lower()}/{each.name}" for each in policies.values() if not each.namespace)
     step.tests += [shlex.join(["kubectl", "get", name]) for name in names]  # without a policy, nothing warns
-    step.tests += [_DRY_RUN.format(namespace) for namespace in _list_namespaces(team, own)]
+    namespaces = _list_namespaces(team, (each.namespace for each in own))
+    step.tests += [fill("dry-run.sh", NAMESPACE=namespace).strip() for namespace in namespaces]
     warning = {rule.policy for rule in team.evidence.verify_rule.values() if rule.action == "Audit"}
     for identity, policy in policies.items():
         file = team.read(policy.at)
@@ -88,10 +100,18 @@ def _has_kyverno(team: Team) -> bool:
     return all("kyverno" in each.engine for each in team.evidence.cluster.values())
 
 
-def _list_namespaces(team: Team, runners: Iterable[Runner]) -> list[str]:
-    """Return the namespaces of the workloads, and the other production namespaces that are no pattern."""
+def _list_namespaces(team: Team, used: Iterable[str]) -> list[str]:
+    """Return the used namespaces, and the other production namespaces that are no pattern."""
     declared = (name for name in team.evidence.scope.production.namespaces if not any(sign in name for sign in "*?["))
-    return sorted(check_name(name, "namespace") for name in {*declared, *(each.namespace for each in runners)})
+    return sorted(check_name(name, "namespace") for name in {*declared, *used})
+
+
+def _guess_namespaces(team: Team) -> list[str]:
+    """Return the declared namespaces, and those of deployments and manifests that name no other environment."""
+    names = {touch.namespace or "" for _, _, touch, _ in team.list_deploys()}
+    names |= {each.namespace for each in team.evidence.workload.values() if each.rolled_out}
+    plain = (name for name in names if re.fullmatch(r"[a-z0-9][a-z0-9-]*", name) and not names_other_environment(name))
+    return _list_namespaces(team, plain) or ["default"]
 
 
 def _format_selector(namespaces: Sequence[str]) -> str:
@@ -101,8 +121,9 @@ def _format_selector(namespaces: Sequence[str]) -> str:
     return flow_style({"matchExpressions": [{"key": label, "operator": "In", "values": list(namespaces)}]})
 
 
-def _format_policy(team: Team, signer: Signer, runners: Sequence[Runner]) -> str:
-    globs = (image + end for image in signer.images for end in ("", ":*", "@*"))  # Kyverno compares whole references
+def _format_policy(signer: Signer, namespaces: Sequence[str]) -> str:
+    names = (name for image in signer.images for name in list_spellings(image))
+    globs = (name + end for name in names for end in ("", ":*", "@*"))  # Kyverno compares whole references
     tests = [
         f"{_BUILDER_ID}.startsWith(\n        '{builder[:-1]}')"
         if builder.endswith("*")
@@ -112,7 +133,7 @@ def _format_policy(team: Team, signer: Signer, runners: Sequence[Runner]) -> str
     return fill(
         "images.yaml",
         NAME=f"{signer.name}-images",
-        SELECTOR=_format_selector(_list_namespaces(team, runners)),
+        SELECTOR=_format_selector(namespaces),
         GLOBS="\n".join(f"    - {flow_style({'glob': glob})}" for glob in globs),
         BUILDER_TEST=tests[0] if len(tests) == 1 else "(" + " ||\n        ".join(tests) + ")",
         ATTESTOR=textwrap.indent(_format_attestor(signer), " " * 8),
@@ -138,10 +159,9 @@ def _add_ban(step: Step, team: Team, folder: Path) -> None:
     refusals = [each for each in team.evidence.workload_refusal.values() if each.origin == "file"]
     protected = {each.namespace for each in refusals if each.escapes == []}
     prefixes = {each.namespace: each.own_images for each in refusals if each.own_images}
-    owners = sorted({f"{posixpath.dirname(image.name)}/" for image in team.images})
-    deployments = group_by(team.list_deployments(), lambda each: each.namespace)
+    owners = sorted({f"{posixpath.dirname(name)}/" for image in team.images for name in list_spellings(image.name)})
     bans = []
-    for namespace in _list_namespaces(team, (same[0] for same in deployments.values())):
+    for namespace in _list_namespaces(team, (each.namespace for each in team.list_deployments())):
         own = [check_name(prefix, "image") for prefix in prefixes.get(namespace) or owners if prefix]
         if own and namespace not in protected:
             test = " && ".join(f"!c.image.startsWith('{prefix}')" for prefix in own)
@@ -152,8 +172,10 @@ def _add_ban(step: Step, team: Team, folder: Path) -> None:
     if bans:
         _add_policy(step, team, folder / "rollouts-only.yaml", "---\n".join(bans))
         step.note("The ban also applies to other teams' Deployments of your organization's images in these namespaces.")
-        if not any(each.delivery for each in team.runners):
-            step.note(f"After the deployment, apply the policies: `kubectl apply -f {folder.name}/`.")
+        if any(each.delivery for each in team.runners):
+            step.note("If this release fails, revert this step too. The ban rejects the previous Deployments.")
+        else:  # before this, the ban would reject the rollback to Deployments with Pods
+            step.note(f"Apply the policies only after this release has succeeded: `kubectl apply -f {folder.name}/`.")
 
 
 def _prepare_folder(step: Step, team: Team, runner: Runner, name: str) -> Path:
@@ -167,7 +189,7 @@ def _prepare_folder(step: Step, team: Team, runner: Runner, name: str) -> Path:
     folder = team.find_source(delivery) / _FOLDERS[0]
     if _is_applied(step, team, folder):
         return folder
-    if any(not path.name.endswith("-images.yaml") for path in folder.glob("*")):
+    if any(not path.name.endswith("-images.yaml") for path in folder.glob("[!.]*")):
         folder = folder.with_name(_FOLDERS[1])
     if not _is_applied(step, team, folder):
         _add_delivery(step, team, delivery, f"{name}-policies", folder)

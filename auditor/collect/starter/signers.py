@@ -1,16 +1,20 @@
 """Work out who signs each image after step 1."""
 
+import hashlib
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from msgspec import Struct
+from msgspec.structs import replace
 
-from auditor.collect.starter.step import BUILDER, PUBLIC_KEY, Unsupported
-from auditor.collect.starter.team import GITHUB, Image, Team
+from auditor.collect.starter.images import Image
+from auditor.collect.starter.step import BUILDER, PUBLIC_KEY, Step, Unsupported
+from auditor.collect.starter.team import GITHUB, Team
 from auditor.errors import UsageError
 from auditor.model.facts.pipelines import Start
+from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable, read
@@ -27,7 +31,9 @@ class Signer(Struct, frozen=True, kw_only=True):
     repository: str
     images: tuple[str, ...]
     builders: tuple[str, ...]
-    """The IDs in the provenance. For workflows, they are also the subjects. A final `*` is any text."""
+    """The IDs in the provenance. For workflows, those that start the runs. A final `*` is any text."""
+    subjects: tuple[str, ...] = ()
+    """The workflows that contain the signing jobs, in the same form."""
     key: str = ""
     """The public key, "" for workflows."""
     key_file: Path | None = None
@@ -35,31 +41,39 @@ class Signer(Struct, frozen=True, kw_only=True):
     @property
     def identity(self) -> str:
         """The subject of the certificates, or an anchored regular expression for several."""
-        if len(self.builders) == 1 and not self.builders[0].endswith("*"):
-            return self.builders[0]
-        patterns = [each.replace(".", r"\.").replace("*", ".+") for each in self.builders]
+        if len(self.subjects) == 1 and not self.subjects[0].endswith("*"):
+            return self.subjects[0]
+        patterns = [each.replace(".", r"\.").replace("*", ".+") for each in self.subjects]
         return f"^{patterns[0]}$" if len(patterns) == 1 else f"^({'|'.join(patterns)})$"
 
 
-def find_signers(team: Team, images: Sequence[Image]) -> list[Signer]:
-    """Return the signers. Images with the same repository and builders share one. Raises UsageError."""
-    groups: dict[tuple[str, tuple[str, ...], bool], list[Image]] = {}
+def find_signers(step: Step, team: Team, images: Sequence[Image]) -> list[Signer]:
+    """Return the signers, with unique names. Images with the same repository and workflows share one. Raises UsageError."""
+    groups: dict[Signer, list[Image]] = {}
     for same in group_by(images, lambda image: image.name).values():
-        if len({(each.repository, each.job.product) for each in same}) > 1:
-            raise Unsupported(f"Pipelines of several repositories or CI systems release `{same[0].name}`.")
-        is_keyless = same[0].job.product == GITHUB
-        ids = {it for each in same for it in _list_subjects(team, each)} if is_keyless else {find_builder(team)}
-        groups.setdefault((same[0].repository, tuple(sorted(ids)), is_keyless), []).append(same[0])
-    uses = Counter(_to_label(repository) for repository, _, _ in groups)
-    signers = []
-    for (repository, builders, is_keyless), group in groups.items():
-        name = _to_label(repository if uses[_to_label(repository)] == 1 else group[0].name)
-        key_file, key = (None, "") if is_keyless else _read_key(team)
+        groups.setdefault(_describe_signer(step, team, same), []).append(same[0])
+    uses, signers = Counter(signer.name for signer in groups), dict[str, Signer]()
+    for signer, group in groups.items():
         names = tuple(sorted(each.name for each in group))
-        signers.append(
-            Signer(name=name, repository=repository, images=names, builders=builders, key=key, key_file=key_file)
-        )
-    return signers
+        name = signer.name if uses[signer.name] == 1 else _to_label(group[0].short_name)
+        if name in signers or (uses[name] == 1 and name != signer.name):
+            name += "-" + hashlib.sha256(names[0].encode()).hexdigest()[:6]
+        signers[name] = replace(signer, name=name, images=names)
+    return list(signers.values())
+
+
+def _describe_signer(step: Step, team: Team, pushes: Sequence[Image]) -> Signer:
+    """Return the signer of one image, with the name of its repository."""
+    signer = Signer(name=_to_label(pushes[0].repository), repository=pushes[0].repository, images=(), builders=())
+    if pushes[0].job.product != GITHUB:
+        builder, (key_file, key) = find_builder(team), _read_key(team)
+        return replace(signer, builders=(builder,), key=key, key_file=key_file)
+    builders, subjects = set[str](), set[str]()
+    for image in pushes:
+        starting = team.evidence.pipeline[image.job.pipeline].at
+        builders.update(_list_workflows(step, team, image, starting))
+        subjects.update(_list_workflows(step, team, image, starting if image.job.isolated else image.job.at))
+    return replace(signer, builders=tuple(sorted(builders)), subjects=tuple(sorted(subjects)))
 
 
 def find_builder(team: Team) -> str:
@@ -92,19 +106,21 @@ def _read_key(team: Team) -> tuple[Path | None, str]:
     return path, text
 
 
-def _list_subjects(team: Team, image: Image) -> Iterator[str]:
-    """Yield the workflow of an image with each ref for which it releases."""
+def _list_workflows(step: Step, team: Team, image: Image, at: At) -> Iterator[str]:
+    """Yield the workflow that contains a location, with each ref for which an image is released."""
     repository = team.evidence.repository.get(image.repository)
     if repository is None or not repository.remote:
         hint = "Add the remote: `git remote add origin https://github.com/OWNER/NAME`."
         raise UsageError(f"The signer of `{image.name}` is unknown, because its repository has no remote.", hint)
     if not repository.remote.startswith("github.com/"):
         raise Unsupported("The starter signs without a key, which the public Sigstore supports only for github.com.")
-    workflow = f"https://{repository.remote}/.github/workflows/{team.locate(image.job.at).name}"
+    workflow = f"https://{repository.remote}/.github/workflows/{team.locate(at).name}"
     starts = [each for each in team.evidence.pipeline[image.job.pipeline].starts or () if each.cause != "pull_request"]
     # Anyone with write access can start a manual run for their own branch, so only the default branch is trusted.
     refs = {ref for start in starts for ref in _list_refs(start, repository.default_branch or "main")}
-    for ref in refs or {f"refs/heads/{repository.default_branch or 'main'}"}:
+    if "refs/heads/*" in refs:
+        step.note("The policy ignores branch filters that begin with a pattern, because it would trust every branch.")
+    for ref in refs - {"refs/heads/*"} or {f"refs/heads/{repository.default_branch or 'main'}"}:
         if not re.fullmatch(r"[\w./:@-]+\*?", subject := f"{workflow}@{ref}", re.ASCII):
             raise Unsupported(f"The starter cannot write the signer `{subject}`, because it has special characters.")
         yield subject
@@ -119,8 +135,4 @@ def _list_refs(start: Start, default_branch: str) -> Iterator[str]:
     else:
         folder, patterns = "refs/heads/", [default_branch]
     for pattern in (each for each in patterns if not each.startswith("!")):
-        ref = folder + re.sub(r"(?:.?[?+]|[*\[]).*", "*", pattern, count=1)
-        if ref == "refs/heads/*":
-            reason = f"For the branch filter `{pattern}`, the policy would trust every branch."
-            raise Unsupported(reason, "Begin the names of your release branches with a fixed text, such as `release/`.")
-        yield ref
+        yield folder + re.sub(r"(?:.?[?+]|[*\[]).*", "*", pattern, count=1)

@@ -1,7 +1,8 @@
 """What a step of the starter consists of, and what it asks for."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Literal, NamedTuple
 
@@ -17,11 +18,12 @@ _URL = r"https?://[\w.:/@+=~%-]+"
 
 
 class Unsupported(UsageError):
-    """The starter has no tested files for a setup."""
+    """The starter has no tested files or edits for a setup."""
 
     def __init__(self, message: str, hint: str = "") -> None:
         general = "For general examples, run `auditor explain release-workflow other-setups`."
         super().__init__(message, f"{hint} {general}".strip())
+        self.explanation = f"{message} {hint}".strip()
 
 
 class Edit(Struct, frozen=True, kw_only=True):
@@ -57,6 +59,16 @@ class Step(Struct, kw_only=True):
     def edit(self, *edits: Edit | None) -> None:
         """Add the edits that the step does not have yet."""
         self.edits += [each for each in dict.fromkeys(edits) if each is not None and each not in self.edits]
+
+    @contextmanager
+    def fall_back_to(self, instruction: Edit) -> Iterator[None]:
+        """If the block raises Unsupported, replace its edits with the reason and an instruction."""
+        count = len(self.edits)
+        try:
+            yield
+        except Unsupported as error:
+            del self.edits[count:]
+            self.edit(replace(instruction, text=f"{error.explanation} {instruction.text}"))
 
     def list_edits(self) -> list[Edit]:
         """Return the edits of each file in the order of their lines. Neighbors with the same purpose are one edit."""
@@ -111,6 +123,8 @@ class Value(NamedTuple):
 type Ask = Callable[[Value], str]
 """Returns a value from the options, or from the user. Without a terminal, a missing value is ""."""
 
+IMAGE = Value("--image", "the names of your images", "ghcr.io/my-org/api,ghcr.io/my-org/web", r"[\w./:,-]+")
+BUILD_JOB = Value("--build-job", "the job that pushes the image", "release.yml/build", r"[^\0\n]+")
 PROMETHEUS = Value(
     "--prometheus", "the address of Prometheus in the cluster", "http://prometheus.monitoring:9090", _URL
 )

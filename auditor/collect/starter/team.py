@@ -1,52 +1,36 @@
 """Find the images that a team releases, and the workloads that run them in production."""
 
 import posixpath
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property
 from pathlib import Path
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 
 from auditor.analysis.kubernetes.namespace_deployments import find_incomplete_charts
 from auditor.analysis.scope.declared import matches_any, on_production
 from auditor.analysis.vocabulary.controllers import ARGO_ROLLOUTS, FLAGGER
+from auditor.collect.resolve.releases.running import normalize_name, select_possible
 from auditor.collect.resolve.releases.tools import list_engines
 from auditor.collect.starter.files import TextFile
-from auditor.collect.starter.step import Ask, Step, Unsupported, check_name
+from auditor.collect.starter.images import Image, list_pushes, mark_push, match_pushes, select_releases, shorten_names
+from auditor.collect.starter.step import BUILD_JOB, IMAGE, Ask, Step, Unsupported
+from auditor.errors import UsageError
 from auditor.model.evidence import Evidence
-from auditor.model.facts.actions import Build, ProductionImage, Touch
+from auditor.model.facts.actions import Touch
 from auditor.model.facts.charts import Chart
 from auditor.model.facts.deliveries import Delivery
 from auditor.model.facts.kubernetes import PodSettings, Workload
 from auditor.model.facts.pipelines import Job
-from auditor.model.ids import repository_of, resource_id
+from auditor.model.ids import local_name, remove_label, resource_id
 from auditor.model.place import At
-from auditor.readers.text.images import split
+from auditor.model.report import Report
 from auditor.words import join_quoted
 
 GITHUB = "GitHub Actions"
-SIGNING_ACTION = ".github/actions/sign-and-attest/action.yml"
+SIGNING_ACTION = ".github/actions/sign-and-attest"
 SIGNING_SCRIPT = "ci/sign-and-attest.sh"
 _ALL_CLONES = "If the pipeline and the manifests are in two repositories, run the command in the folder that contains both clones."
-
-
-class Image(Struct, frozen=True):
-    """An image that production runs, and a job that pushes it."""
-
-    name: str
-    job_id: str
-    job: Job
-    build: Build
-
-    @property
-    def short_name(self) -> str:
-        """The last part of the name, such as `shop-api`."""
-        return self.name.rpartition("/")[2]
-
-    @property
-    def repository(self) -> str:
-        """The ID of the job's repository."""
-        return repository_of(self.job_id)
 
 
 class Runner(Struct, frozen=True, kw_only=True):
@@ -69,10 +53,10 @@ class Runner(Struct, frozen=True, kw_only=True):
 
 
 class Team:
-    """The evidence about a team's files. `root`: the folder to which its paths are relative."""
+    """The evidence about a team's files. `root`: the folder to which its paths are relative. `evaluate` returns its report."""
 
-    def __init__(self, evidence: Evidence, root: Path, ask: Ask) -> None:
-        self.evidence, self.root, self.ask = evidence, root.absolute(), ask
+    def __init__(self, evidence: Evidence, root: Path, ask: Ask, evaluate: Callable[[], Report]) -> None:
+        self.evidence, self.root, self.ask, self._evaluate = evidence, root.absolute(), ask, evaluate
         self._files: dict[Path, TextFile] = {}
 
     def read(self, place: At | Path) -> TextFile:
@@ -113,31 +97,51 @@ class Team:
                     yield identity, job, touch, bool(on_production(touch, self.evidence.scope))
 
     @cached_property
-    def images(self) -> list[Image]:
-        """The images that production runs, once for each job that releases them."""
-        return [
-            Image(check_name(running.name, "image"), identity, job, build)
-            for identity, job in self.evidence.job.items()
-            for running in {each.name: each for each in self._list_released(identity, job)}.values()
-            for build in [each for each in job.builds or () if each.pushes and each.image == running.image][:1]
-        ]
+    def _service_images(self) -> list[str]:
+        """The images in the rows of the services, without names that contain a variable."""
+        readiness = self._evaluate().readiness
+        names = (name for row in (readiness.services if readiness else ()) for name in row.images or ())
+        return sorted(set(map(normalize_name, names)) - {""})
 
-    def _list_released(self, identity: str, job: Job) -> list[ProductionImage]:
-        """Return the images of a job that it releases, or to which a later job that signs adds the release tag."""
-        signing = (each for each in self.evidence.job.values() if each.signs and identity in (each.after or ()))
-        released = {it.name for each in signing for it in each.production_images or () if it.is_release}
-        return [each for each in job.production_images or () if each.is_release or each.name in released]
+    @cached_property
+    def images(self) -> list[Image]:
+        """The images of the services that a job is known to push. Without any, all images that jobs build."""
+        declared = set(map(normalize_name, self.evidence.scope.production.images)) - {""}
+        built = sorted({each.name for each in list_pushes(self.evidence) if each.name and each.build.tags})
+        known = (self._service_images, sorted(declared), built)
+        return next((found for names in known if (found := match_pushes(self.evidence, names))), [])
 
     def list_images_to_sign(self) -> list[Image]:
-        """Return the images, except for those that the team signs in its own way. Raises Unsupported if none is left."""
-        if not self.images:
-            reason = "No job of GitHub Actions or gocdnext was found that pushes an image which your manifests or charts run in production."
-            raise Unsupported(reason, _ALL_CLONES)
-        images = [each for each in self.images if self.has_starter(each) or not self.is_signed(each)]
-        if not images:
-            hint = "`auditor explain signatures --edits` prints what is missing. Then run `auditor init --starter 2`."
-            raise Unsupported("Your pipeline already signs its images, so step 1 would add a second signature.", hint)
-        return images
+        """Return the images of step 1, or none if an option is missing. Raises UsageError."""
+        names = sorted({each.name for each in self.images})
+        value = IMAGE._replace(default=",".join(names or self._service_images))
+        if hidden := sorted({each.build.image for each in list_pushes(self.evidence) if not each.name}):
+            # The rows can show only a placeholder for such a name.
+            value = IMAGE._replace(default=",".join(names), description=f"the real names of {join_quoted(hidden)}")
+        answer = self.ask(value)
+        names = sorted({normalize_name(name) for name in answer.split(",") if name})
+        if "" in names:
+            raise UsageError("--image: this is no name of an image.", f"Enter a name such as `{IMAGE.example}`.")
+        images = match_pushes(self.evidence, names)
+        for name in sorted(set(names) - {each.name for each in images}):
+            images += self._ask_for_job(name)
+        unsigned = [each for each in images if self.has_starter(each) or not self.is_signed(each)]
+        return shorten_names(unsigned or images)
+
+    def _ask_for_job(self, name: str) -> list[Image]:
+        """Return an image that no job is known to push, with the job from the option, or the only one that may push."""
+        if not self.evidence.job:
+            raise Unsupported("No job of GitHub Actions or gocdnext was found.", _ALL_CLONES)
+        jobs = [Image(name, identity, job, mark_push(name, job)) for identity, job in self.evidence.job.items()]
+        labels = {_label(each) for each in select_releases(self.evidence, [it for it in jobs if _may_push(it.job)])}
+        value = BUILD_JOB._replace(example=min(labels, default=BUILD_JOB.example))
+        answer = self.ask(value._replace(default=value.example) if len(labels) == 1 else value)
+        chosen = select_releases(self.evidence, [each for each in jobs if _label(each) == answer])
+        if answer and not chosen:
+            raise UsageError(
+                "--build-job: no such job.", f"The jobs are {join_quoted(sorted(set(map(_label, jobs))))}."
+            )
+        return chosen
 
     def is_signed(self, image: Image) -> bool:
         """Return whether the pipeline of an image signs it."""
@@ -146,12 +150,12 @@ class Team:
     def has_starter(self, image: Image) -> bool:
         """Return whether the pipeline of an image already calls the starter's action or script."""
         callers = (self.read(job.at).text for job in self._list_signatures(image))
-        return any(SIGNING_SCRIPT in text or posixpath.dirname(SIGNING_ACTION) in text for text in callers)
+        return any(SIGNING_SCRIPT in text or SIGNING_ACTION in text for text in callers)
 
     def _list_signatures(self, image: Image) -> Iterator[Job]:
         for job in self.evidence.job.values():
             names = (each.image for each in job.signs or ()) if job.pipeline == image.job.pipeline else ()
-            if any(name == image.build.image or "$" in name for name in names):
+            if any(normalize_name(name) == image.name or select_possible(name, [image.name]) for name in names):
                 yield job
 
     @cached_property
@@ -192,8 +196,7 @@ class Team:
         for update in self.evidence.image_update.values():
             if update.image in names and update.sets == "tag":
                 step.edit(self.read(update.at).describe(update.at.line, update.fix))
-        has_job = any(is_production and touch.images for _, _, touch, is_production in self.list_deploys())
-        if not has_job:
+        if not any(is_production and touch.images for _, _, touch, is_production in self.list_deploys()):
             step.note(
                 f"After the first signed release, set the digest of {join_quoted(sorted(names))} in production: as "
                 "`digest` under `images` in a kustomization, in `image` of a manifest, or as `image.digest` of a chart."
@@ -211,7 +214,7 @@ class Team:
         return Runner(
             name=workload.name,
             namespace=workload.namespace,
-            images=frozenset(split(each.image)[0] for each in workload.containers),
+            images=frozenset(normalize_name(each.image) for each in workload.containers),
             at=workload.at,
             places=tuple(each.at for each in workload.containers),
             is_deployment=bool(workload.rolled_out),
@@ -229,7 +232,7 @@ class Team:
             yield Runner(
                 name=name.partition("/")[2],
                 namespace=containers[0].namespace or chart.namespace or "default",
-                images=frozenset(split(each.image)[0] for each in containers),
+                images=frozenset(normalize_name(each.image) for each in containers),
                 at=rendered.at if rendered else containers[0].at,
                 is_deployment=bool(rendered and rendered.rolled_out),
                 is_driven=bool(rendered and rendered.driven),
@@ -237,3 +240,14 @@ class Team:
                 chart=identity,
                 delivery=next(iter(deliveries), None),
             )
+
+
+def _label(image: Image) -> str:
+    """Return the name of an image's job as `WORKFLOW/JOB`."""
+    return f"{remove_label(local_name(image.job.pipeline))}/{remove_label(image.job.name)}"
+
+
+def _may_push(job: Job) -> bool:
+    """Return whether a job builds or copies an image, or runs an unread command or workflow that can do so."""
+    calls_unread = job.runner is UNSET and any(each.role == "workflow" for each in job.images)
+    return bool(job.possible_release) or calls_unread or job.builds != [] or job.publishes != []

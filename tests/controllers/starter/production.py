@@ -130,7 +130,7 @@ class Production:
 
     def _test_running_pods(self) -> str:
         """Return the output of the dry run that step 3 prints."""
-        dry_run = self._team.run(self._team.find_command(3, "kubectl get pods"))
+        dry_run = self._team.run(self._team.find_dry_run())
         assert dry_run.code == 0, dry_run.output
         return dry_run.output
 

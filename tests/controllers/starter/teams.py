@@ -84,6 +84,10 @@ class Team(ABC):
         [command] = re.findall(rf"{start} [^`\n]+", self._journey.outputs[number].text)
         return command
 
+    def find_dry_run(self) -> str:
+        """Return the test of the running Pods that step 3 prints."""
+        return teams.find_dry_run(self._journey.outputs[3])
+
     def _create_shell(self, name: str) -> Shell:
         variables = self.cluster.proxy | {"KUBECONFIG": str(self.cluster.admin_config)}
         return Shell(self.cluster.folder / name, self.cluster.sigstore, variables)

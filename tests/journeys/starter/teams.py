@@ -61,6 +61,12 @@ class Team:
         (self.folder / path).write_text(text)
 
 
+def find_dry_run(output: Output) -> str:
+    """Return the test of the running Pods in the output of step 3."""
+    [script] = re.findall(r"(?s)for pod in .*?done", output.text)
+    return script
+
+
 def start_billing(parent: Path) -> Team:
     folder = parent / "billing"
     (folder / "charts").mkdir(parents=True)
@@ -79,6 +85,11 @@ def start_fernhill(parent: Path) -> Team:
     team = Team(folder, ["fernhill/shop", "fernhill/deploy"])
     git(folder / "shop", "tag", "v3.4.1")
     return team
+
+
+def start_quillon(parent: Path) -> Team:
+    """Return a team with one image, GitHub Actions and a small chart, which tests vary."""
+    return Team(shutil.copytree(auditing.FIXTURES / "journeys/starter/quillon", parent / "web"), ["quillon/web"])
 
 
 def follow_billing(parent: Path) -> Team:

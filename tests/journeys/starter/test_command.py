@@ -168,22 +168,16 @@ def test_a_wrong_option_is_named(team, options):
     assert (output.code, options[-2] in output or options[-1] in output, list_changes(team)) == (2, True, [])
 
 
-@pytest.mark.parametrize(
-    ("old", "new", "reason"),
-    [
-        (r'tags: \["v\*"\]', 'branches: ["*-stable"]', "would trust every branch"),
-        (
-            r"checkout@v4\n(      - uses: docker)",
-            r"checkout@v4\n        with: {path: src}\n\1",
-            "cannot call a local action",
-        ),
-    ],
-)
-def test_a_workflow_that_the_starter_would_weaken_or_break_is_refused(team, old, new, reason):
-    team.replace(WORKFLOW, old, new)
+def test_a_branch_filter_that_begins_with_a_pattern_is_not_trusted(team):
+    team.replace(WORKFLOW, r'tags: \["v\*"\]', 'branches: ["*-stable"]')
     team.replace(WORKFLOW, "type=semver.*", "type=sha")
-    output = start(team, 1)
-    assert (output.code, reason in output) == (2, True)
+    assert "would trust every branch" in start(team, 1)
+    assert read_identity(team).endswith("@refs/heads/main")
+
+
+def test_the_action_is_called_in_the_folder_of_the_checkout(team):
+    team.replace(WORKFLOW, r"checkout@v4\n(      - uses: docker)", r"checkout@v4\n        with: {path: src}\n\1")
+    assert "- uses: ./src/.github/actions/sign-and-attest" in start(team, 1)
 
 
 def test_a_port_for_metrics_gets_no_analysis_of_requests(team):

@@ -33,6 +33,11 @@ def refuse(team, number, *options, folder="."):
     return output
 
 
+def list_instructions(team, *options):
+    """Follow step 1, and return the edits that it leaves to the team as one text."""
+    return " ".join(follow_step(team.folder, 1, *options)[1])
+
+
 def load(team, path):
     return yaml.safe_load((team.folder / path).read_text())
 
@@ -82,20 +87,21 @@ def test_a_folder_that_the_sources_omit_needs_its_own_pull_request(fernhill):
 def test_a_value_that_an_alias_repeats_is_not_edited(billing):
     billing.replace(RELEASE, r"needs: \[scan-invoices\]", "needs: &scans\n      - scan-invoices\n      - scan-ledger")
     billing.replace(RELEASE, r"needs: \[scan-ledger\]", "needs: *scans")
-    assert "`*scans`" in refuse(billing, 1, *teams.SIGNING)
+    assert "`*scans`" in list_instructions(billing, *teams.SIGNING)
 
 
-def test_an_edit_that_would_end_a_quoted_command_is_not_printed(fernhill):
+def test_an_edit_that_would_end_a_quoted_command_is_an_instruction(fernhill):
     command = 'run: "kustomize edit set image ghcr.io/fernhill/shop-api:$GITHUB_REF_NAME"\n      - uses: peter'
     fernhill.replace(WORKFLOW, r"run: \|\n(?:.*\n){4}      - uses: peter", command)
-    assert "invalid YAML" in refuse(fernhill, 1)
+    assert "invalid YAML" in list_instructions(fernhill)
+    assert load(fernhill, WORKFLOW)
 
 
-def test_two_edits_of_one_line_are_not_printed(billing):
+def test_the_second_edit_of_a_line_is_an_instruction(billing):
     scans = "".join(f"      - trivy image ghcr.io/quaymark/{name}:${{TAG}}\n" for name in teams.SERVICES)
     job = f"  scan-all:\n    stage: scan\n    needs: [scan-invoices, scan-ledger]\n    image: aquasec/trivy\n    script:\n{scans}"
     billing.replace(RELEASE, r"\Z", job)
-    assert "two edits" in refuse(billing, 1, *teams.SIGNING)
+    assert "also changes this line" in list_instructions(billing, *teams.SIGNING)
 
 
 def test_a_line_with_a_password_is_printed_with_a_warning(billing):
@@ -107,14 +113,14 @@ def test_a_line_with_a_password_is_printed_with_a_warning(billing):
 @pytest.mark.parametrize(
     ("old", "new", "reason"),
     [
-        ("password: .*", "password: hunter2hunter2", "cannot use the login"),
-        ("username: .*", "username: release-bot", "cannot use the login"),
+        ("password: .*", "password: hunter2hunter2", "REGISTRY_PASSWORD"),
+        ("username: .*", "username: release-bot", "REGISTRY_PASSWORD"),
         (r"tags: \$\{TAG\}", "tags: ${{ TAG }}", "`${NAME}`"),
     ],
 )
-def test_an_input_that_a_script_cannot_take_over_is_refused(billing, old, new, reason):
+def test_an_input_that_a_script_cannot_take_over_is_explained(billing, old, new, reason):
     billing.replace(RELEASE, old, new)
-    output = refuse(billing, 1, *teams.SIGNING)
+    output, _ = follow_step(billing.folder, 1, *teams.SIGNING)
     assert (reason in output, "hunter2" in output) == (True, False)
 
 
@@ -131,13 +137,6 @@ def test_a_pipeline_without_variables_gets_both_digests(billing):
     billing.replace(PRODUCTION, r"variables:\n.*\n", "")
     billing.follow(1, *teams.SIGNING)
     assert list(load(billing, PRODUCTION)["variables"]) == ["RELEASED_DIGEST_INVOICES", "RELEASED_DIGEST_LEDGER"]
-
-
-def test_two_images_cannot_share_the_value_for_their_tag(billing):
-    worker = (billing.folder / TEMPLATE).read_text().replace('fullname" . }}', 'fullname" . }}-worker')
-    worker = worker.replace("{{ .Values.image.repository }}", "ghcr.io/quaymark/invoices")
-    billing.write("charts/ledger/templates/worker.yaml", worker)
-    assert "share the value `image.tag`" in refuse(billing, 1, *teams.SIGNING)
 
 
 def test_the_digest_of_a_sidecar_does_not_count_for_the_service(billing):
@@ -175,11 +174,13 @@ def test_a_test_of_a_tag_that_is_no_longer_pushed_gets_an_instruction(fernhill):
     assert "The tag `latest` is no longer pushed" in instruction
 
 
-def test_a_step_that_also_pushes_to_a_mirror_is_refused(fernhill):
+def test_a_step_that_also_pushes_to_a_mirror_keeps_its_tags(fernhill):
     fernhill.replace(WORKFLOW, r"    strategy:\n.*\n.*\n", "")
     fernhill.replace(WORKFLOW, r"\$\{\{ matrix.app }}", "api")
     fernhill.replace(WORKFLOW, r"tags: \$.*", "tags: ghcr.io/fernhill/shop-api:v3.5.0,docker.io/fernhill/api:v3.5.0")
-    assert "would no longer push" in refuse(fernhill, 1)
+    follow_step(fernhill.folder, 1)
+    *_, build, signing = load(fernhill, WORKFLOW)["jobs"]["build"]["steps"]
+    assert ("docker.io" in build["with"]["tags"], build["id"] in signing["with"]["digest"]) == (True, True)
 
 
 def test_the_name_of_a_deployment_cannot_choose_the_folder_of_a_file(fernhill):
