@@ -186,15 +186,15 @@ jobs:
 """
 
 
-@pytest.mark.parametrize(("image", "name"), [("api", "my-org/api"), ("api-v2", "my-org/platform:api")])
-def test_the_whole_name_of_an_image_joins_an_unread_workflow_to_its_service(tmp_path, image, name):
+@pytest.mark.parametrize(("image", "others"), [("api", {}), ("api-v2", {"my-org/api:api-v2": ["api-v2"]})])
+def test_an_image_that_an_unread_workflow_gets_is_a_service(tmp_path, image, others):
     write_company(tmp_path, "repositories and gitops", {"api": "tag"})
     write(tmp_path, "api/.github/workflows/api.yml", SHARED.replace("IMAGE", f"ghcr.io/my-org/{image}"))
     write(tmp_path, "api/Dockerfile", "FROM scratch\n")
     report = audit(tmp_path)
 
-    assert list_images(report) == {name: ["api"]}
-    assert service_signs(report)[name][:2] == "?✕"
+    assert list_images(report) == {"my-org/api": ["api"], **others}
+    assert service_signs(report)["my-org/api"][:2] == "?✕"
 
 
 def test_an_unread_source_of_one_delivery_changes_no_service(tmp_path):
