@@ -22,6 +22,7 @@ from auditor.words import join_quoted, plural, shorten_list
 SAMPLE_NAME = "changes"
 """The name in the sort key of the sample, in place of a control."""
 _DATE = re.compile(r"((?:\bon )?\d{4}-\d\d-\d\d(?: \d\d:\d\d)?)")
+_REVIEWERS = re.compile(r"(?<=^Approved by ).+?(?=, but nothing proves)")
 
 
 class Deviation(NamedTuple):
@@ -210,16 +211,18 @@ def notes(row: Row, contradictions: Sequence[str]) -> list[tuple[TestStatus, str
 
 
 def unknowns(register: Register) -> list[Unknown]:
-    """Return what is unknown, the most frequent reason first. Reasons that differ only in their dates are joined."""
+    """Return what is unknown, the most frequent reason first. Reasons that differ only in their dates or
+    reviewers are joined."""
     groups: dict[tuple[str, ...], list[tuple[Row, list[str]]]] = {}
     for row in register.rows:
         for topic, reason in unknown_values(row):
             parts = _DATE.split(reason)
-            groups.setdefault((topic, *parts[::2]), []).append((row, parts))
+            groups.setdefault((topic, *(_REVIEWERS.sub("", it) for it in parts[::2])), []).append((row, parts))
     found = []
     for (topic, *_), members in groups.items():
         variants = zip(*(parts for _, parts in members), strict=True)
-        reason = "".join(_date_range(list(texts), "on dates from {} to {}") for texts in variants)
+        first, *others = map(list, variants)
+        reason = _join_reviewers(first) + "".join(_date_range(texts, "on dates from {} to {}") for texts in others)
         found.append(Unknown(topic, reason, [row for row, _ in members]))
     return sorted(found, key=lambda unknown: (-len(unknown.rows), unknown.topic, unknown.reason))
 
@@ -257,6 +260,12 @@ def describe_settings(register: Register) -> str:
 
 def _branch_name(branch: Completeness) -> str:
     return f"`{branch.branch}` of {branch.repository}" if branch.branch else branch.repository
+
+
+def _join_reviewers(texts: list[str]) -> str:
+    """Return one text for those that differ only in their reviewers."""
+    names = {name for text in texts for found in _REVIEWERS.findall(text) for name in re.split(", | and ", found)}
+    return _REVIEWERS.sub(lambda _: shorten_list(sorted(names), 6), texts[0])
 
 
 def _date_range(texts: list[str], template: str = "between {} and {}") -> str:

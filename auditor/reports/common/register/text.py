@@ -26,8 +26,12 @@ def render(register: Register) -> bytes:
 def _lines(register: Register) -> Iterator[Line]:
     yield Line(Text(wording.TITLE))
     yield EMPTY
+    unknowns = summary.unknowns(register)
+    main_gap = _find_main_gap(register, unknowns)
     for label, statement in summary.facts(register):
-        yield Line(Text(label.ljust(_LABEL_WIDTH) + one_line(statement)), hang=_LABEL_WIDTH)
+        yield _state(label, statement)
+        if label == "Results" and main_gap is not None:
+            yield _state("Missing evidence", next(_describe_unknowns([main_gap])).removeprefix("? "))
     yield from _section(
         "Deviations",
         [
@@ -48,7 +52,7 @@ def _lines(register: Register) -> Iterator[Line]:
         programs.TITLE, [f"{row.id} ({row.merged_at[:10]}): {programs.describe(row)}" for row in approved_first]
     )
     yield from _section("Sources that do not match or could not be compared", list(_mismatches(register)))
-    yield from _section("Unknown", list(_unknowns(register)))
+    yield from _section("Unknown", list(_describe_unknowns([each for each in unknowns if each is not main_gap])))
     if register.sample is not None:
         sampled = shorten_list([row.id for row in register.rows if row.sampled], 40)
         yield from _section("Sample", [summary.describe_sample(register), sampled])
@@ -61,10 +65,22 @@ def _lines(register: Register) -> Iterator[Line]:
     yield Line(Text("To list every change, add `--format html=register.html` or `--format xlsx=register.xlsx`."))
 
 
-def _unknowns(register: Register) -> Iterator[str]:
+def _state(label: str, statement: str) -> Line:
+    return Line(Text(label.ljust(_LABEL_WIDTH) + one_line(statement)), hang=_LABEL_WIDTH)
+
+
+def _find_main_gap(register: Register, unknowns: list[summary.Unknown]) -> summary.Unknown | None:
+    """Return the reason that all unknown changes share, if they are the majority."""
+    rows = {row.id for row in register.rows if row.status == "unknown"}
+    if len(rows) * 2 <= len(register.rows):
+        return None
+    return next((each for each in unknowns if rows <= {row.id for row in each.rows}), None)
+
+
+def _describe_unknowns(unknowns: list[summary.Unknown]) -> Iterator[str]:
     """Yield each reason once, with all topics that it makes unknown for the same changes."""
     topics: dict[tuple[str, tuple[str, ...]], list[str]] = {}
-    for unknown in summary.unknowns(register):
+    for unknown in unknowns:
         topics.setdefault((unknown.reason, tuple(row.id for row in unknown.rows)), []).append(unknown.topic)
     for (reason, rows), (first, *others) in topics.items():
         names = ", ".join([first, *(topic.removeprefix("Unknown ") for topic in others)])
