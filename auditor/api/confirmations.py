@@ -12,6 +12,7 @@ from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.questions.safe_answers import Draft, format_confirmation
 from auditor.analysis.saved_commands import format_explain
 from auditor.api.acceptance import Selection, find_maximum_days
+from auditor.api.acceptance.answer_pages import find_answer_page
 from auditor.api.edits import read_configuration
 from auditor.api.problems import describe_caused, describe_label, find_question
 from auditor.api.runtime import Runtime, as_list
@@ -50,6 +51,8 @@ class Statement(NamedTuple):
     """What to do if the statement is not true. Empty if there is no other answer."""
     name: str
     """The name that selects it. Empty if `proposed` selects it."""
+    page: str = ""
+    """The page, file or command that shows the answer. Empty if there is none."""
 
 
 class Confirmed(NamedTuple):
@@ -210,13 +213,12 @@ class _Session:
                     pending.append((name, draft, self._complete(draft)))  # checks each date before the first prompt
         if pending:  # and the layout of the file
             self._edit([*self._accepted, *(signed for _, _, signed in pending)])
-        accepted = [
-            it
-            for name, draft, it in pending
-            if accept(
-                Statement(it.entry.question, draft.statement, it.entry.expires, draft.doubt, draft.alternative, name)
-            )
-        ]
+        accepted = []
+        for name, draft, signed in pending:
+            question, expires = signed.entry.question, signed.entry.expires
+            page = find_answer_page(self._initial, question)
+            if accept(Statement(question, draft.statement, expires, draft.doubt, draft.alternative, name, page)):
+                accepted.append(signed)
         if not accepted:
             return
         self._accepted += accepted

@@ -46,7 +46,7 @@ def command(
 ) -> int:
     """Confirm the safe answer to questions until a date.
 
-    The command shows each statement and prompts for it. It adds one entry to `confirmations` in auditor.yaml, with a
+    The command shows each statement with a link to its answer, and prompts for it. It adds one entry to `confirmations` in auditor.yaml, with a
     line for each statement. An earlier confirmation of the same question is renewed. QUESTION is a number such as Q1,
     or an ID. Without QUESTION, it offers all open questions, and the entries that have ended or expire within 30 days.
     --reason, --requested-by and --approved-by are required.
@@ -118,6 +118,8 @@ def _describe(statement: Statement, people: str) -> Iterator[Line]:
     yield from (EMPTY, unbroken(one_line(statement.question), 0, "bold"))
     if statement.doubt:
         yield Line(Text(one_line(statement.doubt)), 2, keeps_code=True)
+    if statement.page:
+        yield unbroken(one_line(f"Check: {statement.page}"), 2, "cyan")
     yield Line(Text(one_line(f"{people} state, until {statement.expires}:")), 2)
     yield Line(Text(one_line(statement.text), "bold"), 4, keeps_code=True)
     if statement.alternative:

@@ -37,6 +37,7 @@ def test_one_run_of_an_owner_serves_all_tokens(team):
     team.owner_token.scopes += ("admin:org",)
     code, output = team.run("owner", "confirm", *TERMS)
     assert (code, read_entries(team), "ada and bo state, until 2027-02-22:" in output) == (2, [], True), output
+    assert len(re.findall(r"Check: http\S+/settings", output)) == output.count(" state, until ")
 
     code, output = team.run("owner", *shlex.split(re.search(r"auditor (confirm .* --yes)", output)[1]))
 
