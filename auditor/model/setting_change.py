@@ -2,6 +2,8 @@
 
 from typing import Literal
 
+from msgspec import UNSET, UnsetType
+
 from auditor.model.record import Record
 
 SettingType = Literal[
@@ -31,6 +33,15 @@ REQUIREMENT_TYPES = REVIEW_TYPES | {"checks", "deletion", "non_fast_forward", "r
 RuleType = Literal["", "classic", "ruleset", "organization ruleset", "new ruleset"]
 
 
+class KeptBypass(Record, frozen=True, kw_only=True):
+    """An actor in `scope.bypass_actors` that a new ruleset must not stop."""
+
+    actor: str
+    """The actor, written as in `bypass.actor`."""
+    needs_pull_request: bool = False
+    """Whether the actor can bypass the rules only when merging a pull request."""
+
+
 class GithubSetting(Record, frozen=True, kw_only=True):
     """A change of one setting on GitHub."""
 
@@ -49,6 +60,8 @@ class GithubSetting(Record, frozen=True, kw_only=True):
     ruleset `auditor: NAME`, which only the first command for a branch creates."""
     ruleset: int = 0
     """ID of the existing ruleset."""
+    kept: tuple[KeptBypass, ...] | UnsetType = UNSET
+    """For `new ruleset`, its bypass list. Missing if the list is empty."""
     values: tuple[str, ...] = ()
     """The number of approvals, the actor, the types of rules, the branches, or the names of the secrets or status
     checks. Empty for a status check that has not reported yet, and for branches that are not known."""

@@ -49,7 +49,7 @@ def build_report(
     if declared:
         evaluation = run.evaluate_confirmations(evaluation, confirmations.list_facts())
         report = table.add_questions(assemble_report(evaluation))
-    report = mark_results(confirmations.apply(report))
+    report = mark_results(confirmations.apply(report), evidence)
     if evidence.known:
         from auditor.policy.baseline import with_baseline, with_current_ids
 

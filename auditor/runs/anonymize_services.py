@@ -42,7 +42,9 @@ def anonymize_service(
 
     def anonymize_fix(fix: ProvenFix) -> ProvenFix:
         # The actor of a bypass can be a person. That of an implied one is a role, and the fix does not work without it.
-        settings = [each for each in fix.settings or () if each.type != "bypass" or each.is_implied]
+        settings = [
+            replace(each, kept=UNSET) for each in fix.settings or () if each.type != "bypass" or each.is_implied
+        ]
         text = anonymize_text(fix.text)
         for effect in fix.effects or ():
             text = text.replace(anonymize_text(effect.text), anonymize_effect(effect).text)

@@ -15,7 +15,7 @@ ALTERNATIVE = "To keep this bypass for emergencies instead"
 def follow_plan(journey: Journey, audit: Output, service: str = "") -> Output:
     """Print the plan that an audit names, and do its steps in their order. Each must have a command or text to paste."""
     plan = journey.run(printed.find_command(audit, f"auditor explain {service or journey.remote.name}"), 0)
-    for step in re.findall(r"(?m)^\d+\. .*\n(?:(?: .*)?\n)*", plan.text):
+    for step in re.findall(printed.STEP, plan.text):
         working = jobs.list_working(journey.world, journey.remote)
         blocks = [pair for pair in printed.list_blocks(step) if ALTERNATIVE not in " ".join(pair[0].split())]
         assert blocks, f"This step has nothing to run or to paste:\n{step}"

@@ -6,6 +6,9 @@ from textwrap import dedent
 
 from tests.journeys.terminal import Output
 
+STEP = r"(?m)^[\d.]+\. .*\n(?:(?: .*)?\n)*"
+"""A numbered step of a list, with its indented lines."""
+
 
 def list_blocks(text: str) -> Iterator[tuple[str, str]]:
     """Yield each block that is indented further than the line before it, as the text since the last block and the block.
@@ -46,4 +49,5 @@ def find_command(output: Output, start: str) -> str:
 
 
 def _margin(line: str) -> int:
+    line = re.sub(r"^\d\.\d+\. ", "1. ", line)  # the steps of a part are indented like other steps
     return re.match(r" *(?:(?:- |\d+\. |Q\d+ )(?=[A-Z`]))?", line).end() + 2 * line.startswith("  Fix")

@@ -78,16 +78,18 @@ def set_rules(branch: Branch, control: str, text: str, **rules: Any) -> Edit:
 
 def _with_rules(branch: Branch, rules: dict[str, Any]) -> Branch:
     """Return a branch with new values. Actors that can bypass the approvals of a rule can also bypass that of the last
-    push, if it is added to this rule. A ruleset that rejects earlier merges ends the question about them."""
+    push, if it is added to this rule, or to a new ruleset that keeps them. A ruleset that rejects earlier merges ends
+    the question about them."""
     if branch.setting and branch.setting.rule != "classic":
         approvals = rules.get("approvals", branch.approvals)
         kept = (each for each in branch.bypasses if each.merged_with is None or each.merged_with >= approvals)
         branch = replace(branch, bypasses=tuple(kept))
-    if "last_push" not in rules or not branch.setting or branch.setting.rule == "new ruleset":
+    if "last_push" not in rules or not branch.setting:
         return replace(branch, **rules)
+    is_new, listed = branch.setting.rule == "new ruleset", {each.actor for each in branch.setting.kept or ()}
     bypasses = (
         replace(each, requirements=each.requirements | {"last push approved"})
-        if "approvals" in each.requirements
+        if "approvals" in each.requirements and (not is_new or each.actor in listed)
         else each
         for each in branch.bypasses
     )

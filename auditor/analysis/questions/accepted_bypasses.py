@@ -11,9 +11,12 @@ from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.model.control import PEOPLE_CONTROL
-from auditor.model.facts.hosting import ConfirmedWay
+from auditor.model.evidence import Evidence
+from auditor.model.facts.hosting import ConfirmedWay, Reviews
 from auditor.model.facts.services import AcceptedBypass
+from auditor.model.ids import join_id, repository_of_branch, rsplit_id
 from auditor.model.question import Question
+from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.words import capitalize, join_words, plural
 
@@ -36,20 +39,23 @@ def find_waived(report: Report) -> set[str]:
     return {each.subject for each in results if (each.control, each.status) == (PEOPLE_CONTROL, "waived")}
 
 
-def mark_results(report: Report) -> Report:
+def mark_results(report: Report, evidence: Evidence) -> Report:
     """Return the report with `accepted_bypass` or `confirmed_bypass` in the numbers of people, and with the confirmed
     actors in its questions. The confirmations must already be applied."""
     waived = find_waived(report)
     if not waived and not report.confirmations:
         return report
 
+    stopped = _find_stopped_lists(report, evidence)
+
     def mark(result: Result) -> Result:
         if result.control != PEOPLE_CONTROL:
             return result
-        if bypass := _find_bypass(report, result, result.subject in waived):
+        questions = [each for each in _list_questions(report, result) if each.id not in stopped]
+        if bypass := _find_bypass(report, result, questions, result.subject in waived):
             about = f"A change needs {describe_number(bypass)}. {result.about}".strip()
             return replace(result, accepted_bypass=bypass, about=about)
-        if result.status == "unknown" and (actors := _list_confirmed_actors(report, _list_questions(report, result))):
+        if result.status == "unknown" and (actors := _list_confirmed_actors(report, questions)):
             about = f"{_describe_unknown('a change', actors)} {result.about}".strip()
             return replace(result, confirmed_bypass=tuple(sorted(actors)), about=about)
         return result
@@ -62,12 +68,11 @@ def mark_results(report: Report) -> Report:
     return replace(report, results=[*map(mark, report.results)], questions=[*map(name_actors, report.questions)])
 
 
-def _find_bypass(report: Report, result: Result, is_waived: bool) -> AcceptedBypass | UnsetType:
+def _find_bypass(report: Report, result: Result, own: list[Question], is_waived: bool) -> AcceptedBypass | UnsetType:
     if not (is_waived or result.confirmed_by) or (service := report.services.get(result.subject)) is None:
         return UNSET
     values = report.controls[PEOPLE_CONTROL].values
     required, count = int(values.get("minimum", 2)), service.declared_bypass or service
-    own = _list_questions(report, result)
     states = {each.state for each in own}
     is_settled = "open" not in states and "confirmed" in states
     if not is_settled and (count.least < required or ("open" in states and values.get("confirm_assumptions"))):
@@ -77,6 +82,35 @@ def _find_bypass(report: Report, result: Result, is_waived: bool) -> AcceptedByp
     actors = actors or _list_waived_actors(report, result.subject, own)
     people = count.least if count.least >= required else max(count.most, required)
     return AcceptedBypass(actors=tuple(sorted(actors)), people=people) if actors else UNSET
+
+
+def _find_stopped_lists(report: Report, evidence: Evidence) -> set[str]:
+    """Return the IDs of the confirmed bypass lists without effect: on each of their branches, another ruleset requires
+    the same reviews, and two people have confirmed that no one can bypass it."""
+    confirmed = [each for each in report.questions if each.state == "confirmed"]
+    empty = {each.id for each in confirmed if not _list_confirmed_actors(report, [each])}
+    rules_by_branch = group_by(evidence.branch_rule.items(), lambda pair: pair[1].branch)
+    stopped, effective = set[str](), set[str]()
+    for rules in rules_by_branch.values():
+        reviews = {_identify_list(identity): rule.reviews for identity, rule in rules}
+        needed = [review for same in reviews.values() for review in same]
+        enforced = (review for question in empty.intersection(reviews) for review in reviews[question])
+        is_stopped = any(all(_includes(review, other) for other in needed) for review in enforced)
+        (stopped if is_stopped else effective).update(reviews)
+    return stopped.intersection(each.id for each in confirmed) - effective - empty
+
+
+def _identify_list(rule: str) -> str:
+    """Return the ID of the question about the bypass list of a rule, such as `my-org/pay@main#ruleset 42`."""
+    branch, name = rsplit_id(rule)
+    return join_id(repository_of_branch(branch), f"{name.replace(' ', '/')}/bypass")
+
+
+def _includes(review: Reviews, other: Reviews) -> bool:
+    """Return whether a rule requires everything of another one that adds a person."""
+    switches = ("last_push", "dismisses_stale", "code_owners")
+    has_switches = all(getattr(review, name) >= getattr(other, name) for name in switches)
+    return has_switches and review.approvals >= max(other.approvals, 1)
 
 
 def _list_questions(report: Report, result: Result) -> list[Question]:

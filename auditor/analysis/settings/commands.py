@@ -7,14 +7,15 @@ GitHub can reset the settings that a request omits. A command therefore reads th
 import json
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from functools import partial
 from shlex import quote
 from typing import NamedTuple
 from urllib import parse
 
+from msgspec.structs import replace
+
 from auditor.analysis.questions.accepted_bypasses import is_declared
 from auditor.model.place import Source
-from auditor.model.setting_change import REQUIREMENT_TYPES, REVIEW_TYPES, GithubSetting
+from auditor.model.setting_change import REQUIREMENT_TYPES, REVIEW_TYPES, GithubSetting, KeptBypass
 from auditor.readers.github_servers import PUBLIC_API, build_site
 from auditor.words import join_quoted
 
@@ -102,25 +103,24 @@ class _Repository(NamedTuple):
 
 
 def build_instructions(
-    changes: Iterable[GithubSetting],
-    sources: Mapping[str, Source],
-    declared: Sequence[str] = (),
-    kept: Sequence[str] = (),
+    changes: Iterable[GithubSetting], sources: Mapping[str, Source], declared: Sequence[str] = ()
 ) -> list[Instruction]:
     """Return one instruction for each rule, environment or other setting. A repository that was not read from GitHub
-    gets none, because its server is unknown. `declared`: the actors in `scope.bypass_actors`. `kept`: the actors, with
-    their types, that a new ruleset gets as its bypass list."""
+    gets none, because its server is unknown. `declared`: the actors in `scope.bypass_actors`."""
+    complete = list(dict.fromkeys(each for each in changes if each.values or each.type not in _NEED_VALUES))
+    removed = {each.values[0] for each in complete if each.type == "bypass"}
     groups: dict[tuple[str, str, str, str, int], list[GithubSetting]] = {}
-    for change in dict.fromkeys(each for each in changes if each.values or each.type not in _NEED_VALUES):
+    for change in complete:
         subject: str = change.type if change.type in _BUILDERS else "branch"
         subject = "environment" if change.type in _ENVIRONMENT_TYPES else subject
-        groups.setdefault((subject, change.repository, change.name, change.rule, change.ruleset), []).append(change)
-    builders = _BUILDERS | {"branch": partial(_change_branch, kept=kept)}
+        kept = tuple(each for each in change.kept or () if each.actor not in removed and _can_keep(each.actor))
+        key = (subject, change.repository, change.name, change.rule, change.ruleset)
+        groups.setdefault(key, []).append(replace(change, kept=kept))
     return [
-        _add_notes(build(repository, group), group, declared, kept)
+        _add_notes(build(repository, group), group, declared)
         for (subject, name, *_), group in groups.items()
         if (repository := _find_repository(name, sources))
-        for build in (builders[subject], *([_delete_secrets] if subject == "secret" and _list_values(group) else []))
+        for build in (_BUILDERS[subject], *([_delete_secrets] if subject == "secret" and _list_values(group) else []))
     ]
 
 
@@ -155,7 +155,7 @@ def name_repository(repository: str, site: str) -> str:
     return quote(repository if site == "https://github.com" else f"{parse.urlsplit(site).netloc}/{repository}")
 
 
-def can_keep(actor: str) -> bool:
+def _can_keep(actor: str) -> bool:
     """Return whether a command can put an actor on a bypass list."""
     actor_type, name = _split_actor(actor)
     if actor_type == "role":
@@ -163,11 +163,9 @@ def can_keep(actor: str) -> bool:
     return actor_type in _ACTOR_TYPES and bool(name or actor_type not in _FOLDERS) and not set(name) & set("*?[")
 
 
-def _add_notes(
-    instruction: Instruction, changes: list[GithubSetting], declared: Sequence[str], kept: Sequence[str]
-) -> Instruction:
+def _add_notes(instruction: Instruction, changes: list[GithubSetting], declared: Sequence[str]) -> Instruction:
     notes = [instruction.note, *(_NOTES[change.type] for change in changes if change.is_implied)]
-    if kept and changes[0].rule == "new ruleset":
+    if kept := [each.actor for each in changes[0].kept or ()]:
         notes.append(f"A new ruleset `auditor: {changes[0].name}` keeps the bypass of {join_quoted(kept)}.")
         if others := [each for each in declared if not any(is_declared([each], actor) for actor in kept)]:
             notes.append(f"Its rules stop {join_quoted(others)}, unless you add them to its bypass list.")
@@ -206,13 +204,13 @@ def _update(endpoint: str, *filters: str) -> str:
     return _chain(_read("body", endpoint, *filters), _write("PUT", endpoint))
 
 
-def _change_branch(repository: _Repository, changes: list[GithubSetting], kept: Sequence[str] = ()) -> Instruction:
+def _change_branch(repository: _Repository, changes: list[GithubSetting]) -> Instruction:
     first = changes[0]
     if first.rule == "classic":
         return Instruction(repository.page("branches"), _chain(*_change_classic_rule(repository, changes)))
     if first.rule == "new ruleset":
         lookups, app = _find_actions_app(repository, changes)
-        filters = [*_keep_actors(repository, kept, lookups), *_add_requirements(changes, app, is_new=True)]
+        filters = [*_keep_actors(repository, first.kept or (), lookups), *_add_requirements(changes, app, is_new=True)]
         return _extend_own_ruleset(repository, f"refs/heads/{first.name}", filters, lookups)
     return _change_ruleset(repository, changes) if first.rule else Instruction(repository.page("rules"), "")
 
@@ -288,12 +286,14 @@ def _identify_actor(
     return None if actor_type not in _ACTOR_TYPES or (identity and not identity.isdecimal()) else identity
 
 
-def _keep_actors(repository: _Repository, actors: Sequence[str], lookups: list[str]) -> list[str]:
+def _keep_actors(repository: _Repository, kept: Sequence[KeptBypass], lookups: list[str]) -> list[str]:
     """Return the filter that fills the bypass list of a ruleset without rules. The list of one in use is not widened."""
     entries = []
-    for index, (actor_type, name) in enumerate(map(_split_actor, actors), 1):
+    for index, bypass in enumerate(kept, 1):
+        actor_type, name = _split_actor(bypass.actor)
+        mode = "pull_request" if bypass.needs_pull_request else "always"
         identity = _identify_actor(repository, actor_type, name, f"actor{index}", lookups) or "null"
-        entries.append(f'{{actor_type: "{_ACTOR_TYPES[actor_type]}", actor_id: {identity}, bypass_mode: "always"}}')
+        entries.append(f'{{actor_type: "{_ACTOR_TYPES[actor_type]}", actor_id: {identity}, bypass_mode: "{mode}"}}')
     listed = ",\n    ".join(entries)
     return [f"if (.rules | length) > 0 then . else .bypass_actors = [\n    {listed}] end"] * bool(entries)
 

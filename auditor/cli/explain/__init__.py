@@ -97,6 +97,8 @@ def command(
     With --settings, the output is one list of the settings on GitHub for all services and repositories, with one
     command for each branch. It is complete only with the token of an owner.
 
+    Both lists are one plan with four parts. The team merges parts 1 and 3, and an owner follows parts 2 and 4.
+
     Without an argument, both lists contain the fixes that add a second person, critical fixes, and prerequisites. With
     -v, they also contain the rest, such as scanners, notifications and merge methods.
 

@@ -7,6 +7,7 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.model.evidence import Evidence
+from auditor.model.facts.hosting import Bypass
 from auditor.model.ids import branch_id, rsplit_id
 from auditor.model.place import Source
 from auditor.model.record import group_by
@@ -24,6 +25,11 @@ class SettingCommands:
     def _rules(self) -> dict[str, list[str]]:
         """Return ID of a branch -> IDs of its rules."""
         return group_by(self._evidence.branch_rule, lambda identity: rsplit_id(identity).parent)
+
+    @cached_property
+    def _bypasses(self) -> dict[str, list[Bypass]]:
+        """Return ID of a branch -> the actors that can bypass its rules."""
+        return group_by(self._evidence.bypass.values(), lambda bypass: bypass.target)
 
     def add_to(self, finding: Finding, repository: str) -> Finding:
         """Return a finding with the rules that its settings change, and with their command unless it has an example."""
@@ -60,11 +66,13 @@ class SettingCommands:
         return [each for each in located if each.rule != "classic"] or [change]
 
     def _choose_rule(self, change: GithubSetting) -> GithubSetting:
-        from auditor.analysis.settings.rules import choose_rule
+        from auditor.analysis.settings.rules import choose_rule, find_kept
 
         if change.type not in REQUIREMENT_TYPES or change.repository not in self._evidence.hosted_repository:
             return change
-        if change.type == "dismissals" and self._evidence.hosted_repository[change.repository].personal:
-            return replace(change, rule="new ruleset")  # a classic rule has this setting only in organizations
-        identities = self._rules.get(branch_id(change.repository, change.name), ())
-        return choose_rule(change, {identity: self._evidence.branch_rule[identity] for identity in identities})
+        evidence, branch = self._evidence, branch_id(change.repository, change.name)
+        rules = {identity: evidence.branch_rule[identity] for identity in self._rules.get(branch, ())}
+        if change.type == "dismissals" and evidence.hosted_repository[change.repository].personal:
+            rules = {}  # a classic rule has this setting only in organizations
+        kept = find_kept(evidence.branch.get(branch), self._bypasses.get(branch, ()), evidence.scope.bypass_actors)
+        return choose_rule(change, rules, kept)

@@ -4,6 +4,7 @@ import re
 from collections.abc import Iterator
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.analysis.plan_limits import Limit, remove_limit, select_limit
 from auditor.model.control import PEOPLE_CONTROL
@@ -19,6 +20,7 @@ _ORDER = ("outsiders", "people", "", "rules")
 """Rules are last: by then, the people who approve have access, and the edits of files are merged."""
 _EVENTS = re.compile(r"(?<=ml \()[a-z_, ]+(?=\)/)")
 """The events in the name of a job, such as `ci.yml (push)/deploy`."""
+_PIN = re.compile(r"Pin `([\w.-]+/[\w.-]+)[^`]*` to a")
 
 
 class Step(Struct, frozen=True):
@@ -85,9 +87,9 @@ class Step(Struct, frozen=True):
     @property
     def edits(self) -> list[FileEdit]:
         """Return the changes of files."""
-        return list(
-            {(each.at, each.example or each.text): each for fix in self.fixes for each in fix.edits or ()}.values()
-        )
+        edits = (each for fix in self.fixes for each in fix.edits or ())
+        groups = group_by(edits, lambda each: (each.at, each.example or _without_events(each.text))).values()
+        return [replace(same[0], text=_join_events([each.text for each in same])) for same in groups]
 
     @property
     def plan_limit(self) -> Limit:
@@ -129,7 +131,32 @@ def list_steps(report: Report, name: str) -> list[Step]:
     steps = sorted(map(Step, groups), key=lambda step: min(_ORDER.index(fix.order or "") for fix in step.fixes))
     # Rules that stop outsiders also need their approvers first.
     first = next((index for index, step in enumerate(steps) if step.fixes[0].target), 0)
-    return steps[:first] + sorted(steps[first:], key=lambda step: not step.adds_people)
+    return _delay_pins(report, steps[:first] + sorted(steps[first:], key=lambda step: not step.adds_people))
+
+
+def _delay_pins(report: Report, steps: list[Step]) -> list[Step]:
+    """Return the steps with each pin after the edits of the pinned repository, which an earlier commit would lack."""
+
+    def find_position(index: int) -> tuple[int, int]:
+        pinned = find_pinned(steps[index].title)
+        later = range(index + 1, len(steps)) if pinned else ()
+        last = max((other for other in later if _edits_repository(report, steps[other], pinned)), default=index)
+        return last, -index  # the step at `last` has the highest index
+
+    return [steps[index] for index in sorted(range(len(steps)), key=find_position)]
+
+
+def _edits_repository(report: Report, step: Step, repository: str) -> bool:
+    """Return whether a step changes a file of a repository, whose name is in lowercase."""
+    locations = (*(edit.at for edit in step.edits), *(fix.at for fix in step.fixes if not fix.settings))
+    uris = (report.sources[at.source].uri.lower() for at in locations if at.source in report.sources)
+    return any(uri.startswith((f"{repository}@", f"{repository}/")) for uri in uris)
+
+
+def find_pinned(instruction: str) -> str:
+    """Return the repository whose commit an instruction pins, in lowercase. Empty for other instructions."""
+    match = _PIN.match(instruction)
+    return match[1].lower() if match else ""
 
 
 def list_all_steps(report: Report) -> Iterator[tuple[str, Step]]:

@@ -10,7 +10,8 @@ of settings on GitHub are not included, because an owner makes them. The edits h
 4. Open questions about an input of a job, such as an action that is not pinned.
 
 Equal edits are then joined, and sorted into *rounds*, because some must be released before others. For example, a
-cluster can require signatures only after the pipeline signs its images.
+cluster can require signatures only after the pipeline signs its images. A pin follows the edits of the repository
+that it pins, because an earlier commit would lack them.
 
 A *prerequisite* is one of five numbered requirements for production, such as signed images. `plan_limit` and "GitHub
 plan" refer to the subscription, which does not offer every fix.
@@ -34,7 +35,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
 from auditor.reports.common import shared
 from auditor.reports.common.problems import Problem
-from auditor.reports.common.service_plan import Step, find_example, list_all_steps
+from auditor.reports.common.service_plan import Step, find_example, find_pinned, list_all_steps
 from auditor.reports.common.tiers import Tiers
 from auditor.reports.common.words import one_line, split_code
 from auditor.reports.text.edits_starter import STEP_TEXTS, Starter, find_step, plan_starter
@@ -52,6 +53,8 @@ _EVERY_USE = "To answer an open question, change every use."
 """A question has one location, although several jobs can use its input."""
 _THROUGH_ENVIRONMENT = "usable-through: environment"
 """The item of a finding about a cloud role that the branches of an environment resolve."""
+_MOST_NESTED_CALLS = 10
+"""GitHub's limit for called workflows. It also ends the search if two repositories pin each other."""
 _ARCHIVE = re.compile(r"([^/@]+/[^/@]+)@[0-9a-f]{7,40}(?:/(.*))?")
 """The URI of a file in a commit of a repository: `OWNER/NAME@COMMIT/PATH`."""
 _NEW_FILE = re.compile(r"# (\.github/workflows/[\w.-]+)\n")
@@ -84,6 +87,10 @@ class Edit(Struct, frozen=True, kw_only=True):
     """The feature that the GitHub plan lacks or may lack. `text` does not mention it."""
     round: int = 0
     """Position in the order of merges. An edit needs only edits of earlier rounds."""
+    pinned: tuple[str, ...] = ()
+    """The repositories whose commits this edit pins, in lowercase."""
+    pin_depth: int = 0
+    """For a pin, the number of merges in its round that must precede it. 0 if the pinned files stay as they are."""
     is_urgent: bool = True
     """Whether the short list contains this edit. It does for all edits of plans, of questions and of the starter."""
 
@@ -131,7 +138,7 @@ def plan_edits(report: Report, problems: Iterable[Problem] = (), prerequisite: i
     required_lines = _find_required_lines(steps, open_inputs)
     finding_edits, obsolete_edits = _collect_finding_edits(report, findings, problems, starter, required_lines)
     answer_edits = _collect_answer_edits(report, open_inputs, findings)
-    edits = [*step_edits, *starter_edits, *finding_edits, *answer_edits]
+    edits = [*step_edits, *starter_edits, *_wait_for_moves(finding_edits, steps), *answer_edits]
 
     available = _join_equal_edits(edit for edit in edits if not is_missing(edit.plan_limit))
     plan = Plan(
@@ -340,6 +347,8 @@ def _build_finding_edit(report: Report, result: Result, finding: Finding) -> Edi
     at = _locate_fix(finding)
     edit = replace(_build_edit(report, at, text, example, result.container), plan_limit=finding.plan_limit)
 
+    if result.control == _PINNED:  # its items are the references, such as `my-org/actions/setup`
+        return replace(edit, pinned=tuple("/".join(item.lower().split("/")[:2]) for item in finding.items or ()))
     if result.control in _CODE_OWNERS:
         if posixpath.basename(edit.path) != "CODEOWNERS":
             edit = replace(edit, repository=result.container, path=".github/CODEOWNERS", lines=())
@@ -349,6 +358,14 @@ def _build_finding_edit(report: Report, result: Result, finding: Finding) -> Edi
     if report.sources[at.source].kind in ("configuration", "default") and control.family != "audit":
         return replace(edit, repository=result.container, path="", lines=())
     return edit
+
+
+def _wait_for_moves(edits: list[Edit], steps: list[Step]) -> Iterator[Edit]:
+    """Yield the edits of findings. One that names a secret which a plan moves waits for the new environment."""
+    moves = group_by((move for step in steps for move in step.moves), lambda move: move.repository)
+    for edit in edits:
+        own = (move for move in moves.get(edit.repository, ()) if any(f"`{it}`" in edit.text for it in move.values))
+        yield replace(edit, waits_for=next((move.name for move in own), ""))
 
 
 def _collect_answer_edits(
@@ -380,7 +397,8 @@ def _build_edit(report: Report, at: At, text: str, example: str, container: str 
     if not path:
         return Edit(repository=repository or container, path="", text=one_line(text), example=example)
     lines = (at.line,) if at.line else ()
-    return Edit(repository=repository, path=path, lines=lines, text=one_line(text), example=example)
+    pinned = tuple(filter(None, [find_pinned(text)]))
+    return Edit(repository=repository, path=path, lines=lines, text=one_line(text), example=example, pinned=pinned)
 
 
 def _split_uri(report: Report, source: Source) -> tuple[str, str]:
@@ -418,6 +436,7 @@ def _join_equal_edits(edits: Iterable[Edit]) -> list[Edit]:
             waits_for=max(edit.waits_for for edit in group),  # empty only if no edit waits
             controls=tuple(dict.fromkeys(control for edit in group for control in edit.controls)),
             prerequisites=tuple(sorted({number for edit in group for number in edit.prerequisites})),
+            pinned=tuple(sorted({name for edit in group for name in edit.pinned})),
             plan_limit=select_limit(edit.plan_limit for edit in group),
             is_urgent=any(edit.is_urgent for edit in group),
         )
@@ -436,6 +455,7 @@ class _Position(Struct, frozen=True, order=True, kw_only=True):
 
     waits_for_owner: bool
     round: int
+    pin_depth: int
     repository: str
     is_file_unplanned: bool
     """False if a plan changes the file."""
@@ -449,7 +469,7 @@ class _Position(Struct, frozen=True, order=True, kw_only=True):
 
 def _sort_edits(report: Report, edits: list[Edit], planned_files: set[tuple[str, str]]) -> list[Edit]:
     """Return the edits with their rounds, in the order of `_Position`."""
-    edits = _assign_rounds(report, edits)
+    edits = _delay_pins(_assign_rounds(report, edits))
     file_urgencies = {}
     for file, file_edits in group_by(edits, lambda edit: edit.file).items():
         controls = {name for edit in file_edits for name in edit.controls} & report.controls.keys()
@@ -459,6 +479,7 @@ def _sort_edits(report: Report, edits: list[Edit], planned_files: set[tuple[str,
         return _Position(
             waits_for_owner=bool(edit.waits_for),
             round=edit.round,
+            pin_depth=edit.pin_depth,
             repository=edit.repository,
             is_file_unplanned=edit.file not in planned_files,
             file_urgency=file_urgencies[edit.file],
@@ -489,6 +510,29 @@ def _assign_rounds(report: Report, edits: list[Edit]) -> list[Edit]:
         return first_round_after_starter + max(depths[name] for name in earlier)
 
     return [replace(edit, round=find_round(edit)) for edit in edits]
+
+
+def _delay_pins(edits: list[Edit]) -> list[Edit]:
+    """Return the edits with each pin after those of the pinned repositories, which can be pins themselves."""
+
+    def rank(edit: Edit) -> tuple[bool, int, int]:
+        return bool(edit.waits_for), edit.round, edit.pin_depth
+
+    for _ in range(_MOST_NESTED_CALLS):
+        # No job runs CODEOWNERS, and a pin cannot be in the commit that it names.
+        used = (it for it in edits if not it.path.endswith("CODEOWNERS") and it.repository.lower() not in it.pinned)
+        latest = {edit.repository.lower(): edit for edit in sorted(used, key=rank)}
+        delayed = []
+        for edit in edits:
+            last = max((latest[name] for name in edit.pinned if name in latest), key=rank, default=None)
+            if last is not None and rank(last) >= rank(edit):
+                delayed.append(replace(edit, waits_for=last.waits_for, round=last.round, pin_depth=last.pin_depth + 1))
+            else:
+                delayed.append(edit)
+        if delayed == edits:
+            break
+        edits = delayed
+    return edits
 
 
 def _select_edits(report: Report, plan: Plan, is_wanted: Callable[[Edit], bool]) -> Plan:

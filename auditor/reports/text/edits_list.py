@@ -1,4 +1,4 @@
-"""The one list of `auditor explain --edits`: the changes of files of all plans and findings, in a safe order."""
+"""The list of `auditor explain --edits`: the changes of files of all plans and findings, in a safe order."""
 
 from collections.abc import Iterator
 
@@ -9,14 +9,17 @@ from auditor.model.record import group_by
 from auditor.model.report import Report
 from auditor.reports.common.problem_parts import split_sentences
 from auditor.reports.common.problems import list_problems
-from auditor.reports.common.service_plan import has_settings
+from auditor.reports.common.service_plan import has_settings, list_all_steps
 from auditor.reports.common.words import one_line
+from auditor.reports.text import emergency_bypass, plan_parts
 from auditor.reports.text.edits import Edit, Plan, plan_edits, select_urgent
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.reports.text.service_plan import INDENT, code, sentence
-from auditor.words import join_quoted, join_words, plural, shorten_list
+from auditor.words import join_words, plural, shorten_list
 
 _STARTER = "The starter, with a separate release for each step"
+_BEFORE_ROUND = "Merge the edits above, and release once. Before that, the following edits can stop releases or Pods."
+_BEFORE_PINS = "Merge the edits above first. Each of the following pins must name a commit that contains them."
 _LONG_NOTES = 80
 """Number of characters from which a file's edits do not repeat the sentences that follow their instruction."""
 
@@ -35,19 +38,10 @@ def describe_edits(report: Report, explain: str, prerequisite: int = 0, *, is_sh
         yield from (EMPTY, sentence(text, 0))
     if report.only:
         yield from (EMPTY, sentence("This list contains only the controls of `--control`.", 0, "yellow"))
-    early, late = [each for each in edits if not each.waits_for], [each for each in edits if each.waits_for]
-    yield from _list_rounds(early)
-    if late or (has_settings(report) and not prerequisite):
-        start = "Merge these edits, and then let" if early else "Let"
-        yield from (EMPTY, sentence(f"{start} an owner change the settings on GitHub:", 0))
-        yield unbroken(f"{explain} --settings" if is_short else f"{explain} --settings -v", 2, "bold")
-    if late:
-        names = sorted({each.waits_for for each in late})
-        text = (
-            f"Merge the following edits after the owner has prepared {join_quoted(names)}, and before the owner deletes "
-            "the old secrets."
-        )
-        yield from (EMPTY, sentence(text, 0, "yellow"), *_list_files(late, len(early) + 1))
+    if any(each.waits_for for each in edits) or (has_settings(report) and not prerequisite):
+        yield from _list_parts(report, edits, f"{explain} --settings" if is_short else f"{explain} --settings -v")
+    else:
+        yield from _list_rounds(edits, prefix="")
     yield from _describe_omitted(plan)
     yield from offer_rest(left_out, "edit")
     if edits:
@@ -63,16 +57,31 @@ def offer_rest(count: int, noun: str) -> Iterator[Line]:
         yield from (EMPTY, sentence(text, 0))
 
 
-def _list_rounds(edits: list[Edit]) -> Iterator[Line]:
-    """Yield the edits, and between them when to release. The starter's steps describe this themselves."""
+def _list_parts(report: Report, edits: list[Edit], settings_command: str) -> Iterator[Line]:
+    """Yield the team's parts of the plan, and between them the headings of the owner's parts."""
+    early, late = [each for each in edits if not each.waits_for], [each for each in edits if each.waits_for]
+    if early:
+        yield from plan_parts.introduce(plan_parts.FIRST_EDITS)
+        yield from _list_rounds(early, f"{plan_parts.FIRST_EDITS}.")
+    yield from plan_parts.introduce(plan_parts.SETTINGS, settings_command)
+    offer, example = emergency_bypass.offer_in_advance(report)
+    if offer:
+        yield from (sentence(offer, 2), *code(example))
+    if late:
+        yield from plan_parts.introduce(plan_parts.LATE_EDITS, environments=(each.waits_for for each in late))
+        yield from _list_rounds(late, f"{plan_parts.LATE_EDITS}.")
+        if any(step.moves for _, step in list_all_steps(report)):
+            yield from plan_parts.introduce(plan_parts.CLEANUP, settings_command)
+
+
+def _list_rounds(edits: list[Edit], prefix: str) -> Iterator[Line]:
+    """Yield the edits, and between them when to merge and release. The starter's steps describe this themselves.
+    `prefix`: the start of each number."""
     start = 1
-    for same in group_by(edits, lambda each: bool(each.starter) or -each.round).values():
+    for same in group_by(edits, lambda each: bool(each.starter) or (each.round, each.pin_depth)).values():
         if start > 1 and not same[0].starter:
-            text = (
-                "Merge the edits above, and release once. Before that, the following edits can stop releases or Pods."
-            )
-            yield from (EMPTY, sentence(text, 0, "yellow"))
-        yield from _list_files(same, start)
+            yield from (EMPTY, sentence(_BEFORE_PINS if same[0].pin_depth else _BEFORE_ROUND, 0, "yellow"))
+        yield from _list_files(same, prefix, start)
         start += len(same)
 
 
@@ -92,13 +101,14 @@ def _describe_omitted(plan: Plan) -> Iterator[Line]:
         )
 
 
-def _list_files(edits: list[Edit], start: int) -> Iterator[Line]:
+def _list_files(edits: list[Edit], prefix: str, start: int) -> Iterator[Line]:
     """Yield the edits below the names of their files. `start`: the number of the first edit."""
-    numbered = group_by(enumerate(edits, start), lambda pair: pair[1].file)
+    labels = ((f"{prefix}{number}", edit) for number, edit in enumerate(edits, start))
+    numbered = group_by(labels, lambda pair: pair[1].file)
     for place, same in numbered.items():
         title = _STARTER if same[0][1].starter else one_line(": ".join(filter(None, place)))
         yield from (EMPTY, unbroken(title, 0, "bold cyan"))
-        noted: dict[str, int] = {}
+        noted: dict[str, str] = {}
         for number, edit in same:
             lines = f"Line{'s' * bool(edit.lines[1:])} {join_words(list(map(str, edit.lines)))}: " * bool(edit.lines)
             text = Text(f"{number}. {lines}{_refer_to_notes(edit.text, number, noted)}")
@@ -112,11 +122,11 @@ def _list_files(edits: list[Edit], start: int) -> Iterator[Line]:
             yield from code(edit.example)
 
 
-def _refer_to_notes(text: str, number: int, noted: dict[str, int]) -> str:
+def _refer_to_notes(text: str, number: str, noted: dict[str, str]) -> str:
     """Return the text of an edit without the notes of an earlier one. `noted`: the first edit with each note."""
     first, *others = split_sentences(text) or [""]
     notes = " ".join(others)
     earlier = noted.setdefault(notes, number)
     return (
-        f"{first} The notes of edit {earlier} also apply." if earlier < number and len(notes) >= _LONG_NOTES else text
+        f"{first} The notes of edit {earlier} also apply." if earlier != number and len(notes) >= _LONG_NOTES else text
     )

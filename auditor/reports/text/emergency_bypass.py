@@ -2,9 +2,12 @@
 
 from collections.abc import Iterable, Iterator
 
+from msgspec.structs import replace
+
 from auditor.analysis.questions.accepted_bypasses import find_waived, is_declared
 from auditor.analysis.saved_commands import format_waive
 from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.facts.services import ProvenFix
 from auditor.model.ids import split_id
 from auditor.model.report import Report
 from auditor.model.setting_change import GithubSetting
@@ -14,6 +17,27 @@ from auditor.reports.common.service_plan import Step
 from auditor.words import inflect, join_quoted
 
 _KEEP = "To keep this bypass for emergencies instead"
+
+
+def list_kept(report: Report, step: Step) -> set[str]:
+    """Return the actors whose bypass a step removes, although auditor.yaml keeps it."""
+    return {each.values[0] for fix in step.fixes for each in fix.settings or () if _is_kept(report, fix, each)}
+
+
+def list_remaining_fixes(report: Report, step: Step) -> list[ProvenFix]:
+    """Return the fixes of a step without the removals of kept bypasses. A fix with only such settings is left out."""
+    fixes = []
+    for fix in step.fixes:
+        settings = [setting for setting in fix.settings or () if not _is_kept(report, fix, setting)]
+        if settings or not fix.settings:
+            fixes.append(replace(fix, settings=settings))
+    return fixes
+
+
+def _is_kept(report: Report, fix: ProvenFix, setting: GithubSetting) -> bool:
+    """Return whether a setting of a fix removes the bypass of a declared actor that outsiders cannot use."""
+    is_removal = setting.type == "bypass" and fix.order != "outsiders"
+    return is_removal and is_declared(report.scope.bypass_actors, setting.values[0])
 
 
 def offer_to_keep(report: Report, name: str, step: Step) -> tuple[str, str]:
@@ -26,6 +50,21 @@ def offer_to_keep(report: Report, name: str, step: Step) -> tuple[str, str]:
     if command := find_waiver_command(report, name):
         return f"{_KEEP}, let two people accept it, and run the audit again:", command
     return f"{_KEEP}, make the other changes, and run the audit again.", ""
+
+
+def offer_in_advance(report: Report) -> tuple[str, str]:
+    """Return how to keep a bypass before an owner prints the settings, and an example. Both are empty if the team has
+    declared a bypass, or if nothing suggests one."""
+    settings = (each for result in report.results for finding in result.findings for each in finding.settings or ())
+    actors = sorted({each.values[0] for each in settings if each.type == "bypass"})
+    is_hidden = any(gap.code == "bypass.hidden-list" for gap in report.gaps)
+    if report.scope.bypass_actors or not (actors or is_hidden):
+        return "", ""
+    text = (
+        "These settings remove each bypass of the branch rules. To keep one for emergencies, first merge a line like "
+        "this under `scope` in auditor.yaml:"
+    )
+    return text, f"bypass_actors: {flow_style(actors or ['organization owners'])}"
 
 
 def offer_to_declare(report: Report, actors: Iterable[str], then: str) -> tuple[str, str]:

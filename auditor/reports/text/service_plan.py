@@ -16,7 +16,7 @@ from auditor.model.report import Finding, Report
 from auditor.reports.common import questions, services, shared, who
 from auditor.reports.common.service_plan import Step, find_example, list_fixes, list_steps
 from auditor.reports.common.words import escape_controls, escape_line, one_line
-from auditor.reports.text import emergency_bypass, register_notice
+from auditor.reports.text import emergency_bypass, plan_parts
 from auditor.reports.text.edits import list_edits
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.reports.text.quoting import read_line
@@ -46,7 +46,7 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
     yield from (line for text in _list_obstacles(steps, required) for line in (EMPTY, sentence(text, 0, "yellow")))
     if required == 2 and any(step.adds_writers for step in steps):
         yield from (EMPTY, sentence(_ALONE, 0), *code(_SETTINGS_ALONE, 0))
-    yield from register_notice.advise_reading(setting for step in steps for setting in step.settings)
+    yield from plan_parts.advise_reading(setting for step in steps for setting in step.settings)
     if steps:
         order = ", in this order" if steps[1:] else ""
         yield from (EMPTY, sentence(f"{plural(len(steps), 'step')}{order}. `auditor` changes nothing itself.", 0))
@@ -54,6 +54,8 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
         yield EMPTY
         yield from _describe_step(report, row.name, step, number)
     yield from (EMPTY, sentence(_describe_outcome(report, row), 0, "bold"))
+    if kept := sorted({actor for step in steps for actor in _list_spared_actors(report, step)}):
+        yield sentence(f"The exception is the bypass of {join_quoted(kept)}, which `scope.bypass_actors` keeps.", 0)
     yield from _list_questions(report, row.name, explain)
     yield EMPTY
     if any(step.edits or not step.settings for step in steps) and list_edits(report):
@@ -66,7 +68,7 @@ def describe_plan(report: Report, row: services.Row, explain: str) -> Iterator[L
 def describe_steps(report: Report, name: str, numbers: list[int]) -> Iterator[Line]:
     """Yield some steps of a plan, if they have commands or text to paste."""
     steps = list_steps(report, name) if numbers and name in report.services else []
-    yield from register_notice.advise_reading(
+    yield from plan_parts.advise_reading(
         setting for number, step in enumerate(steps, 1) if number in numbers for setting in step.settings
     )
     for number, step in enumerate(steps, 1):
@@ -79,6 +81,8 @@ def describe_steps(report: Report, name: str, numbers: list[int]) -> Iterator[Li
 
 def _describe_step(report: Report, name: str, step: Step, number: int) -> Iterator[Line]:
     """Yield a step. Settings are prepared before a file depends on them, and old secrets are deleted last."""
+    if _list_spared_actors(report, step):
+        step = Step(emergency_bypass.list_remaining_fixes(report, step))
     yield Line(Text(f"{number}. {step.title}", "bold"), 0, INDENT, keeps_code=True)
     yield from (Line(Text(f"- {text}"), INDENT, 2, keeps_code=True) for text in step.details)
     if step.plan_limit and not step.plan_limit.is_missing:
@@ -112,6 +116,12 @@ def _describe_step(report: Report, name: str, step: Step, number: int) -> Iterat
         yield from list_commands(each for each in instructions if each.is_cleanup)
     offer, example = emergency_bypass.offer_to_keep(report, name, step)
     yield from (EMPTY, sentence(offer, INDENT), *code(example)) if offer else ()
+
+
+def _list_spared_actors(report: Report, step: Step) -> set[str]:
+    """Return the declared actors whose bypass a printed step keeps. If the step changes nothing else, it is printed as
+    a choice: remove the bypass, or accept it."""
+    return emergency_bypass.list_kept(report, step) if emergency_bypass.list_remaining_fixes(report, step) else set()
 
 
 def _list_obstacles(steps: list[Step], required: int) -> Iterator[str]:

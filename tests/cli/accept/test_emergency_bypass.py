@@ -427,3 +427,24 @@ def test_a_pasted_confirmation_cannot_name_fewer_actors_than_the_hidden_list_has
     edit(team.root / "auditor.yaml", ', "role admin": possibly', "")
 
     assert read(team, "app")[0] == 3
+
+
+@pytest.mark.parametrize(("requires_last_push", "has_exception"), [(True, False), (False, True)])
+def test_a_ruleset_without_a_bypass_list_ends_the_exception_if_it_requires_the_same(
+    team, requires_last_push, has_exception
+):
+    other = copy.deepcopy(team.pay.rulesets[0])
+    other.id, other.bypass_actors = other.id + 1, []
+    [reviews] = [rule["parameters"] for rule in other.rules if rule["type"] == "pull_request"]
+    reviews["require_last_push_approval"] = requires_last_push
+    team.pay.rulesets.append(other)
+    team.configure('scope:\n  bypass_actors: ["organization owners"]\n')
+    terms = ("--reason", "Checked", "--requested-by", "ada", "--approved-by", "bo", "--yes")
+    code, words = read(
+        team, "app", "confirm", *(f"my-org/pay#ruleset/{it.id}/bypass" for it in team.pay.rulesets), *terms
+    )
+    assert (code, f"/my-org/pay/settings/rules/{other.id} " in words) == (0, True), words
+
+    code, words = read(team, "app")
+
+    assert (code, EXCEPTION in words, "needs 2 people" in words) == (0, has_exception, True), words

@@ -171,7 +171,7 @@ def test_the_first_screen_names_the_list(shop, capfd):
 def test_an_edit_that_needs_an_environment_follows_the_settings(capfd):
     run(["explain", "--demo", "--edits"])
     _, _, late = " ".join(capfd.readouterr().out.split()).partition("explain --demo --settings")
-    assert "after the owner has prepared" in late
+    assert "Part 3: After the owner has prepared" in late
     assert "environment: robot-token" in late
 
 

@@ -87,7 +87,7 @@ def test_single_fixes_share_one_ruleset(team):
     findings = [each for result in report["results"] for each in result["findings"] if each.get("settings")]
     own = [each for each in findings if each["settings"][0].get("rule") == "new ruleset"]
     for each in own:
-        assert "also stop `role admin`" in each["fix"]
+        assert "keeps the bypass of `role admin`" in each["fix"]
         apply(team, each["example"])
     [ruleset] = team.pay.rulesets
     assert len(ruleset.rules) == len(own) > 2
@@ -162,3 +162,27 @@ def test_the_first_screen_and_the_plan_name_the_list(team):
 def test_the_list_takes_no_argument(capfd):
     assert run(["explain", "pay", "--settings"]) == 2
     assert "covers all services" in capfd.readouterr().err
+
+
+@pytest.mark.parametrize(
+    ("role", "arguments", "mode"),
+    [
+        ("owner", ["--settings"], "pull_request"),
+        ("owner", ["pay"], "pull_request"),
+        ("owner", ["branches.last_push_approved", "pay@main"], "pull_request"),
+        ("app", ["pay"], "always"),  # it cannot read the mode
+    ],
+)
+def test_each_command_for_a_new_ruleset_contains_the_declared_bypass(team, role, arguments, mode):
+    team.owner_token.scopes += ("admin:org",)
+    [ruleset] = team.pay.rulesets
+    [reviews] = [rule["parameters"] for rule in ruleset.rules if rule["type"] == "pull_request"]
+    reviews["require_last_push_approval"], ruleset.bypass_actors = False, [OWNERS]
+    ruleset.conditions = {**ruleset.conditions, "repository_name": {"include": ["~ALL"], "exclude": []}}
+    team.pay.rulesets, team.organization.rulesets = [], [ruleset]
+    team.configure("scope: {bypass_actors: [organization owners]}")
+
+    output = team.run(role, "explain", *arguments)[1]
+
+    assert f'actor_type: "OrganizationAdmin", actor_id: null, bypass_mode: "{mode}"' in output, output
+    assert "del(.bypass_actors" not in output

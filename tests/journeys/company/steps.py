@@ -51,7 +51,7 @@ def publish(world: World, name: str, version: str) -> str:
 
 def apply_settings(journey: Journey, settings: Output) -> None:
     """Do the steps of `auditor explain --settings` in their order. The deployments must keep working."""
-    for step in re.findall(r"(?m)^\d+\. .*\n(?:(?: .*)?\n)*", settings.text):
+    for step in re.findall(printed.STEP, settings.text):
         if "app.pem" in step:
             adoption.create_app(journey, Output(0, step), *re.findall(r"gh secret set (\w+)", step))
             continue
@@ -71,10 +71,17 @@ def waive(journey: Journey, report: Output, reasons: Mapping[str, str], signers:
 
 
 def confirm(journey: Journey, signers: str = _CONFIRMING) -> list[str]:
-    """Run `auditor confirm` in a terminal as the tutorial does, accept each statement, and return their IDs."""
+    """Accept each statement of `auditor confirm`, and return their IDs."""
+    return re.findall(r"(?m)^\S+#\S+$", run_confirm(journey, signers).text)
+
+
+def run_confirm(journey: Journey, signers: str) -> Output:
+    """Run `auditor confirm` in a terminal as the tutorial does, and accept each statement. Each must have a link."""
     command = f"auditor confirm --reason 'Checked on GitHub' {signers}"
     with (
         mock.patch("auditor.cli.confirm.is_possible", return_value=True),
         mock.patch("click.confirm", return_value=True),
     ):
-        return re.findall(r"(?m)^\S+#\S+$", journey.run(command, 0).text)
+        output = journey.run(command, 0)
+    assert output.words.count(" Check: ") == output.words.count(" state, until ")
+    return output

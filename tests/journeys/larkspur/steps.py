@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator, Mapping
 from textwrap import dedent
 
-from tests.journeys import actions
+from tests.journeys import actions, printed
 from tests.journeys.clone import Clone
 from tests.journeys.company import steps as common
 from tests.journeys.journey import Journey
@@ -13,7 +13,6 @@ from tests.journeys.larkspur import company
 from tests.journeys.terminal import Output
 from tests.servers.github.environments import Environment
 
-_STEP = r"(?m)^\d+\. .*\n(?:(?: .*)?\n)*"
 _SUBJECT = r'StringLike   = { ("token.actions.githubusercontent.com:sub") = .* }'
 _AUDIENCE = r'StringEquals = { ("token.actions.githubusercontent.com:aud" = "\S+") }'
 
@@ -46,13 +45,13 @@ def _list_edits(text: str) -> Iterator[tuple[str, str, str, str]]:
     """Yield the repository, the file, the instruction and the text to paste of each edit. The last is first, so that
     the numbers of lines stay valid."""
     for name, path, body in re.findall(r"(?m)^larkspur/(\S+): (\S+)\n((?:.+\n)+)", text):
-        for step in reversed(re.findall(_STEP, body)):
+        for step in reversed(re.findall(printed.STEP, body)):
             yield name, path, " ".join(step.split()), dedent("".join(re.findall(r"(?m)^ {5,}.*\n", step)))
 
 
 def edit_files(edits: Output, clones: Mapping[str, Clone]) -> None:
     """Make the edits that need no setting. Only the role for Terraform's plans is left for a waiver."""
-    early, _, _ = edits.text.partition("Merge the following edits after the owner")
+    early, _, _ = edits.text.partition("Part 3:")
     for name, path, instruction, pasted in _list_edits(early):
         if path.endswith("CODEOWNERS"):
             clones[name].append(path, pasted.replace("FILL_IN_TEAM", "developers"))
@@ -97,13 +96,13 @@ def keep_bypasses(settings: Output, gitops: Clone) -> None:
 
 def apply_settings(journey: Journey, settings: Output) -> None:
     """Do the steps of the list, except those that delete the old secrets."""
-    steps = [step for step in re.findall(_STEP, settings.text) if "Delete the old" not in step]
+    steps = [step for step in re.findall(printed.STEP, settings.text) if "Delete the old" not in step]
     common.apply_settings(journey, Output(0, "".join(steps)))
 
 
 def add_environments(edits: Output, clones: Mapping[str, Clone]) -> None:
     """Make the edits that had to wait for an environment."""
-    _, _, late = edits.text.partition("Merge the following edits after the owner")
+    _, _, late = edits.text.partition("Part 3:")
     for name, path, instruction, pasted in _list_edits(late):
         job = re.search(r"Add this line to job `\S+/(\S+)`", instruction)[1]
         clones[name].edit({path: (f"\n  {job}:\n", f"\n  {job}:\n    {pasted}")})

@@ -17,7 +17,7 @@ def edit_files(edits: Output, clones: Mapping[str, Clone]) -> None:
     """Make the listed edits of trust policies, code owners and pins. The others are waived later."""
     for repository, path, body in re.findall(r"(?m)^(\S+/\S+): (\S+)\n((?:.+\n)+)", edits.text):
         clone = clones[repository]
-        for step in re.findall(r"(?m)^\d+\. .*\n(?: .*\n)*", body):
+        for step in re.findall(printed.STEP, body):
             words, pasted = " ".join(step.split()), dedent("".join(re.findall(r"(?m)^ {5,}.*\n", step)))
             if path.endswith(".tf"):
                 lines = clone.read(path).splitlines(keepends=True)

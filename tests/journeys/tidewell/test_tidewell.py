@@ -83,7 +83,7 @@ def change_settings(team):
     common.apply_settings(team, team.run("auditor explain --settings", 0))
     nights.run_night(team, 0)  # the App proves that the leaver is gone, so that he cannot know the new key
     steps.answer_questions(team, team.run("auditor explain mono", 0))
-    *before, deletion = re.findall(r"(?m)^\d+\. .*\n(?:(?: .*)?\n)*", team.run("auditor explain --settings", 0).text)
+    *before, deletion = re.findall(printed.STEP, team.run("auditor explain --settings", 0).text)
     common.apply_settings(team, Output(0, "".join(before)))
     steps.add_environments(team.run("auditor explain --edits", 0), team.clone)
     assert steps.merge(team, team.clone, "ci: move the release key (TW-503)").code == 0

@@ -1,7 +1,7 @@
 """A plan that changes branch rules first tells the reader to record them."""
 
 from auditor.model.setting_change import GithubSetting
-from auditor.reports.text.register_notice import advise_reading
+from auditor.reports.text.plan_parts import advise_reading
 
 
 def test_only_a_change_of_rules_needs_a_reading():

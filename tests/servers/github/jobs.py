@@ -1,7 +1,8 @@
 """Decide which jobs of the workflows on the default branch succeed. This uses no code of `auditor`.
 
 A job fails if its environment rejects the ref, a secret is missing, a job in `needs` fails, or GitHub rejects a push or
-a new pull request. Conditions and called workflows are not evaluated.
+a new pull request. A job that calls a workflow of another repository fails if a job at the called ref fails. Conditions
+are not evaluated.
 """
 
 import re
@@ -35,7 +36,7 @@ def list_working(world: World, made: Repository) -> set[Run]:
         for path, workflow in workflows.items()
         for ref in _list_refs(workflow[True])  # YAML reads the key `on` as a Boolean
         for name in workflow["jobs"]
-        if _succeeds(world, made, workflow["jobs"], name, ref)
+        if _succeeds(world, made, workflow, name, ref)
     }
 
 
@@ -56,8 +57,10 @@ def _list_refs(events: Any) -> Iterator[str]:
             yield from (f"refs/{folder}/{name.replace('*', '1')}" for name in filters.get(key, ()))
 
 
-def _succeeds(world: World, made: Repository, jobs: dict[str, Any], name: str, ref: str) -> bool:
-    text, environment = str(jobs[name]), jobs[name].get("environment", "")
+def _succeeds(world: World, made: Repository, workflow: dict[str, Any], name: str, ref: str) -> bool:
+    jobs, called = workflow["jobs"], _find_called(world, workflow["jobs"][name].get("uses", ""))
+    text = str(jobs[name] | {"env": workflow.get("env", {}) | jobs[name].get("env", {})})
+    environment = jobs[name].get("environment", "")
     environment = environment["name"] if isinstance(environment, dict) else environment
     places = ("organization", "repository", environment.lower())
     secrets = {"GITHUB_TOKEN", *(secret for place in places for secret in made.stored.get(("secrets", place), {}))}
@@ -65,10 +68,20 @@ def _succeeds(world: World, made: Repository, jobs: dict[str, Any], name: str, r
     return (
         environments.allows(made, environment, ref)
         and secrets.issuperset(re.findall(r"secrets\.(\w+)", text))
-        and all(_succeeds(world, made, jobs, needed, ref) for needed in _as_list(jobs[name].get("needs", [])))
+        and all(_succeeds(world, made, workflow, needed, ref) for needed in _as_list(jobs[name].get("needs", [])))
+        and all(_succeeds(world, made, called, each, ref) for each in called["jobs"])
         and all(gate.can_push(world, made, branch, WORKFLOW) for branch in re.findall(r"git push origin (\w+)", text))
         and (not opens_pull_request or made.workflow["can_approve_pull_request_reviews"])
     )
+
+
+def _find_called(world: World, uses: str) -> dict[str, Any]:
+    """Return the workflow that a job calls. It has no jobs if its repository is not simulated."""
+    match = re.fullmatch(r"([^/]+/[^/]+)/(.+)@(.+)", uses)
+    if match is None or match[1] not in world.repositories:
+        return {"jobs": {}}
+    other = world.repositories[match[1]]
+    return yaml.safe_load(other.commits[(other.tags | other.branches).get(match[3], match[3])].files[match[2]])
 
 
 def _as_list(value: Any) -> list[str]:

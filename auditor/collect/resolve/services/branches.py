@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.permissions import Branch, Bypass, Group, Requirement, Unread
 from auditor.analysis.questions.accepted_bypasses import is_declared
-from auditor.analysis.settings.rules import choose_rule
+from auditor.analysis.settings.rules import choose_rule, find_kept
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.plans.rule_changes import remove_actor, with_rule
@@ -108,7 +108,8 @@ class Branches:
             at=strictest.at if strictest is not None else fact.at,
         )
         change = GithubSetting(type="pull_request", repository=self.repository, name=name)
-        branch = with_rule(branch, choose_rule(change, by_id))
+        bypasses = (each for _, each in audit.select("bypass", id_prefix(identity)))
+        branch = with_rule(branch, choose_rule(change, by_id, find_kept(fact, bypasses, audit.scope.bypass_actors)))
         if not reviews:
             return branch
         branch = self._with_bypasses(_with_required_teams(branch, rules), name, by_id)

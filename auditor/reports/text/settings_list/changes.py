@@ -16,23 +16,24 @@ The *short list* is the list without `-v`.
 from collections.abc import Collection, Iterator
 from typing import NamedTuple
 
-from msgspec import Struct
+from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.plan_limits import is_missing
-from auditor.analysis.questions.accepted_bypasses import is_declared
-from auditor.analysis.settings.commands import build_instructions, can_keep, join_commands, join_notes
+from auditor.analysis.settings.commands import build_instructions, join_commands, join_notes
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
 from auditor.model.setting_change import GithubSetting
-from auditor.reports.common.service_plan import Step, list_all_steps, list_fixes
+from auditor.reports.common.service_plan import Step, list_all_steps
 from auditor.reports.common.tiers import Tiers
 from auditor.reports.text import emergency_bypass
 from auditor.reports.text.edits import is_for_owner, is_setting
 
+CHECK_CONTROL = "audit.check_required"
+"""The control that requires `auditor check` as a status check of pull requests."""
 _STEP_ORDER = ("people", "environment", "gate", "repository", "branch", "manual")
 """The rules of branches are late, so that the people and settings that they need exist."""
 _NOT_REPORTED = (
@@ -66,6 +67,8 @@ class Change(Struct, frozen=True, kw_only=True):
     """Whether the short list needs a step for this change. It does for all changes of plans."""
     is_severe: bool = False
     """Whether it fixes a finding with severity high."""
+    requires_check: bool = False
+    """Whether it makes `auditor check` a required status check."""
 
     @property
     def target(self) -> Target:
@@ -129,29 +132,11 @@ def merge_settings(changes: list[Change]) -> list[GithubSetting]:
     return [setting for setting in settings if not (setting.is_implied and _identify(setting) in named)]
 
 
-def list_kept_actors(report: Report, repository: str) -> list[str]:
-    """Return the actors whose bypass in a repository is kept, so that a new ruleset does not stop them.
-
-    Only the bypasses that a plan shows count, because a declaration alone gives no one a bypass.
-    """
-    actors, actors_open_to_outsiders = set(), set()
-    fixes = (fix for service in report.services for fix in list_fixes(report, service))
-    for fix in fixes:
-        for setting in fix.settings or ():
-            if setting.repository == repository and _removes_declared_bypass(report, setting):
-                actors.add(setting.values[0])
-                if fix.order == "outsiders":
-                    actors_open_to_outsiders.add(setting.values[0])
-    return sorted(filter(can_keep, actors - actors_open_to_outsiders))
-
-
 def find_kept_bypasses(report: Report) -> dict[str, set[str]]:
     """Return for each service with a plan the actors whose bypass the plan removes, and this list keeps."""
     actors_by_service: dict[str, set[str]] = {}
     for service, step in list_all_steps(report):
-        actors = actors_by_service.setdefault(service, set())
-        for fix in step.fixes:
-            actors.update(setting.values[0] for setting in fix.settings or () if _is_skipped(report, fix, setting))
+        actors_by_service.setdefault(service, set()).update(emergency_bypass.list_kept(report, step))
     return actors_by_service
 
 
@@ -159,7 +144,7 @@ def _build_step_change(
     report: Report, service: str, step: Step, described_settings: Collection[GithubSetting]
 ) -> Change | None:
     """Return what a step of a plan changes on GitHub, or None. `described_settings` already have a text."""
-    fixes = _list_remaining_fixes(report, step)
+    fixes = emergency_bypass.list_remaining_fixes(report, step)
     if not fixes:
         return None
     remaining_step = Step(fixes)
@@ -195,27 +180,6 @@ def _build_step_change(
     )
 
 
-def _list_remaining_fixes(report: Report, step: Step) -> list[ProvenFix]:
-    """Return the fixes of a step without the removals of kept bypasses. A fix with only such settings is left out."""
-    fixes = []
-    for fix in step.fixes:
-        settings = [setting for setting in fix.settings or () if not _is_skipped(report, fix, setting)]
-        if settings or not fix.settings:
-            fixes.append(replace(fix, settings=settings))
-    return fixes
-
-
-def _is_skipped(report: Report, fix: ProvenFix, setting: GithubSetting) -> bool:
-    """Return whether a setting of a fix would remove a bypass that this list keeps."""
-    stops_outsiders = fix.order == "outsiders"
-    return not stops_outsiders and _removes_declared_bypass(report, setting)
-
-
-def _removes_declared_bypass(report: Report, setting: GithubSetting) -> bool:
-    """Return whether a setting removes the bypass of a declared actor. The first value of such a setting is the actor."""
-    return setting.type == "bypass" and is_declared(report.scope.bypass_actors, setting.values[0])
-
-
 def _list_findings(report: Report) -> Iterator[tuple[Result, Finding]]:
     """Yield the findings about settings on GitHub, except postponed and waived ones."""
     for result in report.results:
@@ -239,6 +203,7 @@ def _build_finding_change(
         at=finding.at,
         is_urgent=is_planned or tiers.is_urgent(result),
         is_severe=control.severity == "high",
+        requires_check=result.control == CHECK_CONTROL,
     )
 
     instructions = build_instructions(settings, report.sources, report.scope.bypass_actors)
@@ -265,4 +230,4 @@ def _is_planned(settings: list[GithubSetting], planned_settings: set[GithubSetti
 def _identify(setting: GithubSetting) -> GithubSetting:
     """Return a value that is equal if a plan and a finding make the same change."""
     values = () if setting.type == "environment_branches" else setting.values
-    return replace(setting, rule="", ruleset=0, values=values, is_implied=False)
+    return replace(setting, rule="", ruleset=0, kept=UNSET, values=values, is_implied=False)

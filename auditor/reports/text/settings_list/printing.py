@@ -3,12 +3,13 @@
 `describe_settings` takes a report, and yields lines for the terminal. It changes nothing on GitHub. The list has:
 
 1. The number of steps, why the list can be incomplete, and what to do first.
-2. The numbered steps: the changes of settings, the Apps for the nightly audit, and the deletion of moved secrets.
+2. The owner's parts of the plan (`plan_parts`): the changes of settings and the Apps for the nightly audit, and later
+   the deletion of moved secrets.
 3. Rules that would answer open questions, and the bypasses (permissions to ignore branch rules) that the list keeps.
 
 A step has a title, its changes, warnings, the link to the page on GitHub, and a command:
 
-    1. Change the rules of `main` in my-org/pay.
+    2.1. Change the rules of `main` in my-org/pay.
        - Require a pull request ...
        https://github.com/my-org/pay/settings/rules
          gh api ...
@@ -32,25 +33,22 @@ from auditor.readers.github_servers import find_github_site
 from auditor.reports.common import shared
 from auditor.reports.common.questions import list_due
 from auditor.reports.common.words import one_line
-from auditor.reports.text import emergency_bypass, register_notice
+from auditor.reports.text import emergency_bypass, plan_parts
 from auditor.reports.text.edits import plan_edits, select_urgent
 from auditor.reports.text.edits_list import offer_rest
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.reports.text.service_plan import INDENT, code, list_commands, sentence
 from auditor.reports.text.settings_list.changes import (
+    CHECK_CONTROL,
     Change,
     find_kept_bypasses,
     group_into_steps,
     list_finding_changes,
-    list_kept_actors,
     list_plan_changes,
     merge_settings,
     select_short_list,
 )
 from auditor.words import join_quoted, plural
-
-_CHECK_CONTROL = "audit.check_required"
-"""The control that requires `auditor check` as a status check of pull requests."""
 
 
 class NightlyApp(NamedTuple):
@@ -81,25 +79,33 @@ def describe_settings(
     all_changes = [*plan_changes, *list_finding_changes(report, plan_changes)]
     changes = select_short_list(all_changes) if is_short else all_changes
     omitted_count = len(all_changes) - len(changes)
-    steps = [
-        *(_build_change_step(report, target.title, group) for target, group in group_into_steps(changes).items()),
+    plan = plan_edits(report)
+    edits = select_urgent(report, plan).edits if is_short else plan.edits
+    environments = [edit.waits_for for edit in edits if edit.waits_for]
+    # The check's token cannot read the secrets of an environment, so it could block the edits that use them.
+    delayed = [change for change in changes if change.requires_check and environments]
+    first_steps = [
+        *_build_change_steps(report, [change for change in changes if change not in delayed]),
         *(_build_app_step(report, app) for app in apps),
-        *(_build_cleanup_step(report, moves) for moves in _group_secret_moves(plan_changes)),
     ]
+    cleanup = [_build_cleanup_step(report, moves) for moves in _group_secret_moves(plan_changes)]
+    last_steps = [*_build_change_steps(report, delayed), *cleanup]
 
-    yield _describe_count(len(steps), omitted_count)
+    yield _describe_count(len(first_steps) + len(last_steps), omitted_count)
     for limit in _list_limits(report):
         yield from _paragraph(limit, "yellow")
-    yield from register_notice.advise_reading(setting for change in changes for setting in change.settings)
-    yield from _describe_file_edits(report, explain, is_short=is_short)
-    for number, step in enumerate(steps, 1):
-        yield EMPTY
-        yield Line(Text(f"{number}. {one_line(step.title)}", "bold"), 0, INDENT, keeps_code=True)
-        yield from step.lines
+    yield from plan_parts.advise_reading(setting for change in changes for setting in change.settings)
+    edits_command = f"{explain} --edits" if is_short else f"{explain} --edits -v"
+    if len(edits) > len(environments):
+        yield from plan_parts.introduce(plan_parts.FIRST_EDITS, edits_command)
+    yield from _list_steps(plan_parts.SETTINGS, first_steps)
+    if environments:
+        yield from plan_parts.introduce(plan_parts.LATE_EDITS, edits_command, environments)
+    yield from _list_steps(plan_parts.CLEANUP, last_steps)
     yield from _describe_answers(report, explain)
     yield from _describe_kept_bypasses(report)
     yield from offer_rest(omitted_count, "setting")
-    if steps:
+    if first_steps or last_steps:
         yield from _paragraph("Then print this list again: a new rule can reveal a further setting.")
 
 
@@ -111,11 +117,24 @@ def _paragraph(text: str, style: str = "") -> list[Line]:
 # The steps
 
 
+def _list_steps(part: int, steps: list[_Step]) -> Iterator[Line]:
+    """Yield a part of the plan, unless it has no steps."""
+    if steps:
+        yield from plan_parts.introduce(part)
+    for number, step in enumerate(steps, 1):
+        yield EMPTY
+        yield Line(Text(f"{part}.{number}. {one_line(step.title)}", "bold"), 0, INDENT, keeps_code=True)
+        yield from step.lines
+
+
+def _build_change_steps(report: Report, changes: list[Change]) -> list[_Step]:
+    return [_build_change_step(report, target.title, group) for target, group in group_into_steps(changes).items()]
+
+
 def _build_change_step(report: Report, title: str, changes: list[Change]) -> _Step:
     """Return the step for changes with the same target: their texts and warnings, the pages, and one command."""
     settings = merge_settings(changes)
-    kept_actors = list_kept_actors(report, settings[0].repository) if settings else []
-    all_instructions = build_instructions(settings, report.sources, report.scope.bypass_actors, kept_actors)
+    all_instructions = build_instructions(settings, report.sources, report.scope.bypass_actors)
     # Deleting the old secrets is a later step.
     instructions = [instruction for instruction in all_instructions if not instruction.is_cleanup]
 
@@ -182,8 +201,7 @@ def _group_secret_moves(plan_changes: list[Change]) -> list[list[GithubSetting]]
 def _build_cleanup_step(report: Report, moves: list[GithubSetting]) -> _Step:
     """Return the step that deletes the secrets of a repository that earlier steps moved to environments."""
     names = join_quoted(sorted({name for move in moves for name in move.values}))
-    warning = "Wait until the edits of files are merged. Until then, jobs can need the old secrets."
-    lines = [sentence(warning, INDENT, "yellow")]
+    lines = []
     if any(move.is_shared for move in moves):
         note = "The organization stores a secret, so first move it in each repository that uses it."
         lines.append(sentence(note, INDENT))
@@ -222,7 +240,10 @@ def _list_limits(report: Report) -> Iterator[str]:
     if report.only:
         yield "This list contains only the controls of `--control`."
     elif _lacks_check_workflow(report):
-        yield f"No workflow runs `auditor check`, so this list does not require it. {_advise_check(report)}"
+        yield (
+            "No workflow runs `auditor check`, so this list does not require it. To save a second visit, first run "
+            "`auditor init --github-check`, and merge the workflow."
+        )
 
 
 def _lacks_permissions(report: Report) -> bool:
@@ -233,35 +254,9 @@ def _lacks_permissions(report: Report) -> bool:
 
 def _lacks_check_workflow(report: Report) -> bool:
     """Return whether the control for the required check found no workflow to evaluate."""
-    if _CHECK_CONTROL not in report.controls:
+    if CHECK_CONTROL not in report.controls:
         return False
-    return all(result.status == "not_applicable" for result in report.results if result.control == _CHECK_CONTROL)
-
-
-def _advise_check(report: Report) -> str:
-    """Return when to add the check. Its token cannot read an environment's secrets, so it can block their move."""
-    if any(edit.waits_for for edit in plan_edits(report).edits):
-        return "After these steps and their edits, run `auditor init --github-check`, and print this list again."
-    return "To save a second visit, first run `auditor init --github-check`, and merge the workflow."
-
-
-def _describe_file_edits(report: Report, explain: str, *, is_short: bool) -> Iterator[Line]:
-    """Yield how many edits of files must be merged before the steps, and how many wait for an environment."""
-    plan = plan_edits(report)
-    edits = select_urgent(report, plan).edits if is_short else plan.edits
-    command = f"{explain} --edits" if is_short else f"{explain} --edits -v"
-    late_count = sum(bool(edit.waits_for) for edit in edits)
-    early_count = len(edits) - late_count
-    if early_count:
-        yield from _paragraph(
-            f"First, let the team merge the edits of files that it will not waive ({early_count:,} open). New rules can "
-            "block these pull requests:"
-        )
-        yield unbroken(command, 2, "bold")
-    if late_count:
-        yield from _paragraph(
-            f"`{command}` lists {plural(late_count, 'edit')} to merge after the steps for environments."
-        )
+    return all(result.status == "not_applicable" for result in report.results if result.control == CHECK_CONTROL)
 
 
 # The text after the steps

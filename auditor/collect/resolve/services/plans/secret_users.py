@@ -22,17 +22,18 @@ class SecretUsers:
         """The jobs that get the environment, by ID."""
         self.losing: dict[str, list[str]] = {}
         """ID of another job -> the secrets that it can no longer read."""
+        self._moved = {name.upper() for name in secrets}
         if secrets:
-            self._divide_jobs({name.upper() for name in secrets})
+            self._divide_jobs()
 
-    def _divide_jobs(self, moved: set[str]) -> None:
+    def _divide_jobs(self) -> None:
         repository, jobs, target = self._repository, self._repository.workflow_jobs, self._environment.lower()
         is_production = repository.environments.is_production(target) or target == "production"
         is_production |= any(jobs[key].environment.lower() == target for key in self._deploying)
         admitted = select_for_production(jobs, self._deploying, repository.audit.scope) if is_production else set(jobs)
         stored = [each for each in repository.settings.list_secrets()[0] if each.environment]
         for key, job in jobs.items():
-            lost = moved - {each.name for each in stored if each.environment.lower() == job.environment.lower()}
+            lost = self._moved - {each.name for each in stored if each.environment.lower() == job.environment.lower()}
             used = sorted({secret.name for secret in job.secrets if secret.name.upper() in lost})
             if job.environment.lower() == target:
                 continue
@@ -47,6 +48,20 @@ class SecretUsers:
         for key, secrets in self.losing.items():
             job = self._repository.workflow_jobs[key]
             yield FileEdit(text=self._describe_replacement(key, job, join_quoted(secrets)), at=job.at)
+        yield from self._update_calls()
+
+    def _update_calls(self) -> Iterator[FileEdit]:
+        """Yield an edit for each call that would not get the edits of its jobs, because it names a commit or a tag."""
+        hosted, edited = self._repository.audit.facts["hosted_repository"], [*self.joining, *self.losing]
+        for key, call in self._repository.workflow_jobs.items():
+            workflow = next((each for each in call.images if each.role == "workflow"), None)
+            if workflow is None or not any(job.startswith(f"{key}/") for job in edited):
+                continue
+            path, _, ref = workflow.reference.rpartition("@")
+            owner = hosted.get("/".join(path.split("/")[:2]))
+            if owner is None or ref.removeprefix("refs/heads/") != owner.default_branch:
+                text = f"Pin `{workflow.reference}` to a commit that contains the edits of this workflow."
+                yield FileEdit(text=text, at=workflow.at)
 
     def _add_environment(self, job: Job) -> FileEdit:
         name, text = self._environment, f"Add this line to job `{name_job(job)}`."
@@ -54,6 +69,11 @@ class SecretUsers:
             text = (
                 f"Job `{name_job(job)}` does not only work on production. Move its steps for production to a separate "
                 "job, and add this line only there."
+            )
+        if renamed := [each.name for each in job.secrets if each.renamed is True and each.name.upper() in self._moved]:
+            text += (
+                f" The calling job passes {join_quoted(renamed)} under another name, which an environment cannot fill."
+                " Use the secret's own name in both workflows."
             )
         if job.cloud_logins and job.id_tokens:
             from auditor.analysis.oidc_subjects import describe_subject
