@@ -43,9 +43,13 @@ watch_values(job, touch, name) := {
 }
 
 # Otherwise, the rollback of the next release would restore the aborted one.
-_on_failure(touch) := sprintf(" || { helm rollback %v -n %v; exit 1; }", [touch.name, touch.namespace]) if {
+# Without a revision, Helm restores the previous one, also if its migration failed.
+_on_failure(touch) := sprintf(" || { helm rollback %v \"$(%v)\" -n %v; exit 1; }", [name, last, namespace]) if {
 	touch.tool == "helm"
-	touch.name != ""
-	is_string(touch.namespace)
-	touch.namespace != ""
+	[name, namespace] := [touch.name, touch.namespace]
+	name != ""
+	is_string(namespace)
+	namespace != ""
+	query := `map(select(.status == "superseded")) | last.revision`
+	last := sprintf("helm history %v -n %v -o json | jq '%v'", [name, namespace, query])
 } else := ""
