@@ -72,16 +72,13 @@ def answers() -> dict[Path, str]:
         lists[name] = msgspec.structs.replace(lists[name], runners=True)
     with (
         mock.patch("auditor.collect.job_settings.want_account_lists", return_value=lists),  # no pipelines are read
-        GitHub(compliant.demo()) as github,
+        GitHub(compliant.packaged_demo()) as github,
         package_data.unpacked_demo() as folder,
         mock.patch.dict(os.environ, GITHUB_TOKEN=compliant.ADMINISTRATOR),
     ):
         shutil.rmtree(folder / package_data.RESPONSES, ignore_errors=True)
         file = folder / config.NAME
-        file.write_text(
-            file.read_text(encoding="utf-8").replace("github: {", f'github: {{api_url: "{github.url}", '),
-            encoding="utf-8",
-        )
+        file.write_text(file.read_text(encoding="utf-8").replace(compliant.DEMO_API, github.url), encoding="utf-8")
         kept = ResponseStore(folder / package_data.RESPONSES, now=DEMO_AS_OF)
         collect.collect(config.load(file), auditing.library(), as_of=DEMO_AS_OF, only=["github"], answers=kept)
         _record_register(config.load(file), kept)

@@ -41,7 +41,7 @@ test_provenance_is_signed_like_the_image if {
 }
 
 test_a_failed_watch_rolls_back_only_a_helm_release if {
-	every tool, end in {"helm": "{ helm rollback a -n prod; exit 1; }", "kubectl": "--timeout 30m"} {
+	every tool, end in {"helm": `last.revision')" -n prod; exit 1; }`, "kubectl": "--timeout 30m"} {
 		touch := {"name": "a", "namespace": "prod", "tool": tool}
 		endswith(data.lib.workflow_rollbacks.watch_step({"name": "d"}, touch, "a"), end)
 	}

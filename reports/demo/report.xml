@@ -235,7 +235,7 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error><system-out>Questions: my-org/shop/.gocdnext/prod.yaml#unread-file.</system-out></testcase>
     <testcase classname="digests.plugins_pinned" name="my-org/shop#prod/watch-canary (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Tools in pipelines are pinned by digest or commit
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error><system-out>Questions: my-org/shop/.gocdnext/prod.yaml#unread-file.</system-out></testcase>
-    <testcase classname="digests.no_moving_tags" name="my-org/shop#release/build (design)"><skipped message="waived: Preview environments still pull latest; they move to the commit&#x27;s tag with the new ingress (SHOP-412). (requested by sam, approved by ada according to auditor.yaml, expires 2027-02-28; in force)">waived: Preview environments still pull latest; they move to the commit's tag with the new ingress (SHOP-412). (requested by sam, approved by ada according to auditor.yaml, expires 2027-02-28; in force)</skipped></testcase>
+    <testcase classname="digests.no_moving_tags" name="my-org/shop#release/build (design)"><skipped message="waived: Preview environments still pull latest; they move to the commit&#x27;s tag with the new ingress (SHOP-412). (requested by example-sam, approved by example-ada according to auditor.yaml, expires 2027-02-28; in force)">waived: Preview environments still pull latest; they move to the commit's tag with the new ingress (SHOP-412). (requested by example-sam, approved by example-ada according to auditor.yaml, expires 2027-02-28; in force)</skipped></testcase>
     <testcase classname="digests.deploy_by_digest" name="my-org/mail#deploy.yml/deploy (design)"/>
     <testcase classname="digests.deploy_by_digest" name="my-org/mail#release.yml/stage (design)"/>
     <testcase classname="digests.deploy_by_digest" name="my-org/orders#release.yml/deploy (design)"/>
@@ -1210,8 +1210,8 @@ How to fix it: Add environment `production` to job `deploy`, so that this job wa
     <testcase classname="duties.production_gated" name="my-org/shop#main/deploy-preview (design)"><failure message="Production can be changed without an approval. Job `deploy-preview` does not wait for an approval." type="critical">Production can be changed without an approval
 my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` does not wait for an approval.
 How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
-    <testcase classname="duties.bypasses_explained" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="Branch protection was bypassed without a documented reason. Branch protection was bypassed on 2026-11-03 by ada." type="high">Branch protection was bypassed without a documented reason
-https://github.com/my-org/shop/rules/insights: Branch protection was bypassed on 2026-11-03 by ada.
+    <testcase classname="duties.bypasses_explained" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="Branch protection was bypassed without a documented reason. Branch protection was bypassed on 2026-11-03 by example-ada." type="high">Branch protection was bypassed without a documented reason
+https://github.example.com/my-org/shop/rules/insights: Branch protection was bypassed on 2026-11-03 by example-ada.
 How to fix it: Review commit `09c1b67427ec`. If the bypass was necessary, add a waiver to auditor.yaml. Another person must approve the waiver.
 
     waivers:
@@ -1221,8 +1221,8 @@ How to fix it: Review commit `09c1b67427ec`. If the bypass was necessary, add a 
         requested_by: REQUESTER
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
-    <testcase classname="duties.bypasses_explained" name="my-org/shop@main/60908a6aef0a (operation)"><failure message="Branch protection was bypassed without a documented reason. Branch protection was bypassed on 2026-11-12 by ada." type="high">Branch protection was bypassed without a documented reason
-https://github.com/my-org/shop/rules/insights: Branch protection was bypassed on 2026-11-12 by ada.
+    <testcase classname="duties.bypasses_explained" name="my-org/shop@main/60908a6aef0a (operation)"><failure message="Branch protection was bypassed without a documented reason. Branch protection was bypassed on 2026-11-12 by example-ada." type="high">Branch protection was bypassed without a documented reason
+https://github.example.com/my-org/shop/rules/insights: Branch protection was bypassed on 2026-11-12 by example-ada.
 How to fix it: Review commit `60908a6aef0a`. If the bypass was necessary, add a waiver to auditor.yaml. Another person must approve the waiver.
 
     waivers:
@@ -1233,7 +1233,7 @@ How to fix it: Review commit `60908a6aef0a`. If the bypass was necessary, add a 
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
     <testcase classname="duties.changes_reviewed" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="A change was merged without independent approval of its final version. Pull request 7 was merged without an approval." type="high">A change was merged without independent approval of its final version
-https://github.com/my-org/shop/pulls?q=is:merged: Pull request 7 was merged without an approval.
+https://github.example.com/my-org/shop/pulls?q=is:merged: Pull request 7 was merged without an approval.
 How to fix it: Have pull request 7 reviewed now, and record the result with `auditor waive`. To prevent this in the future, see `branches.approvals_required`.
 
     waivers:
@@ -1243,41 +1243,41 @@ How to fix it: Have pull request 7 reviewed now, and record the result with `aud
         requested_by: REQUESTER
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
-    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/CODEOWNERS (design)"><failure message="Critical files have no code owner, or only one person. `.github/CODEOWNERS` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
-my-org/shop/.github/CODEOWNERS:7: `.github/CODEOWNERS` has only one code owner, @sam, who cannot review their own changes.
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/CODEOWNERS (design)"><failure message="Critical files have no code owner, or only one person. `.github/CODEOWNERS` has only one code owner, @example-sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
+my-org/shop/.github/CODEOWNERS:7: `.github/CODEOWNERS` has only one code owner, @example-sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `.github/CODEOWNERS` to a team that can review it. If several lines match a file, only the last line counts.
 
     /.github/CODEOWNERS  @my-org/FILL_IN_TEAM</failure></testcase>
-    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/workflows/ (design)"><failure message="Critical files have no code owner, or only one person. `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
-my-org/shop/.github/CODEOWNERS:7: `.github/workflows/translations.yml` has only one code owner, @sam, who cannot review their own changes.
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.github/workflows/ (design)"><failure message="Critical files have no code owner, or only one person. `.github/workflows/translations.yml` has only one code owner, @example-sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
+my-org/shop/.github/CODEOWNERS:7: `.github/workflows/translations.yml` has only one code owner, @example-sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `.github/workflows/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /.github/workflows/  @my-org/FILL_IN_TEAM</failure></testcase>
-    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.gocdnext/ (design)"><failure message="Critical files have no code owner, or only one person. `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
-my-org/shop/.github/CODEOWNERS:7: `.gocdnext/main.yaml` has only one code owner, @sam, who cannot review their own changes.
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/.gocdnext/ (design)"><failure message="Critical files have no code owner, or only one person. `.gocdnext/main.yaml` has only one code owner, @example-sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
+my-org/shop/.github/CODEOWNERS:7: `.gocdnext/main.yaml` has only one code owner, @example-sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `.gocdnext/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /.gocdnext/  @my-org/FILL_IN_TEAM</failure></testcase>
-    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/charts/ (design)"><failure message="Critical files have no code owner, or only one person. `charts/shop/Chart.yaml` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
-my-org/shop/.github/CODEOWNERS:7: `charts/shop/Chart.yaml` has only one code owner, @sam, who cannot review their own changes.
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/charts/ (design)"><failure message="Critical files have no code owner, or only one person. `charts/shop/Chart.yaml` has only one code owner, @example-sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
+my-org/shop/.github/CODEOWNERS:7: `charts/shop/Chart.yaml` has only one code owner, @example-sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `charts/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /charts/  @my-org/FILL_IN_TEAM</failure></testcase>
-    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/infra/ (design)"><failure message="Critical files have no code owner, or only one person. `infra/trust.tf` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
-my-org/shop/.github/CODEOWNERS:7: `infra/trust.tf` has only one code owner, @sam, who cannot review their own changes.
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/infra/ (design)"><failure message="Critical files have no code owner, or only one person. `infra/trust.tf` has only one code owner, @example-sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
+my-org/shop/.github/CODEOWNERS:7: `infra/trust.tf` has only one code owner, @example-sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `infra/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /infra/  @my-org/FILL_IN_TEAM</failure></testcase>
-    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/migrations/ (design)"><failure message="Critical files have no code owner, or only one person. `migrations/001_carts.sql` has only one code owner, @sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
-my-org/shop/.github/CODEOWNERS:7: `migrations/001_carts.sql` has only one code owner, @sam, who cannot review their own changes.
+    <testcase classname="duties.code_owners_cover_risk" name="my-org/shop/migrations/ (design)"><failure message="Critical files have no code owner, or only one person. `migrations/001_carts.sql` has only one code owner, @example-sam, who cannot review their own changes." type="high">Critical files have no code owner, or only one person
+my-org/shop/.github/CODEOWNERS:7: `migrations/001_carts.sql` has only one code owner, @example-sam, who cannot review their own changes.
 How to fix it: At the end of CODEOWNERS, assign `migrations/` to a team that can review it. If several lines match a file, only the last line counts.
 
     /migrations/  @my-org/FILL_IN_TEAM</failure></testcase>
     <testcase classname="duties.environments_guarded" name="my-org/shop#environments/prod (implementation)"><failure message="A GitHub production environment is not fully protected. Environment `prod` is not fully protected, and no workflow uses it." type="high">A GitHub production environment is not fully protected
-https://github.com/my-org/shop/settings/environments: Environment `prod` is not fully protected, and no workflow uses it.
+https://github.example.com/my-org/shop/settings/environments: Environment `prod` is not fully protected, and no workflow uses it.
 How to fix it: Under Settings &gt; Environments of my-org/shop, delete the environment or add its missing rules.</failure></testcase>
-    <testcase classname="duties.no_direct_pushes" name="my-org/shop@main/60908a6aef0a (operation)"><failure message="A change was pushed directly to a production branch. Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by ada." type="high">A change was pushed directly to a production branch
-https://github.com/my-org/shop/activity: Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by ada.
+    <testcase classname="duties.no_direct_pushes" name="my-org/shop@main/60908a6aef0a (operation)"><failure message="A change was pushed directly to a production branch. Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by example-ada." type="high">A change was pushed directly to a production branch
+https://github.example.com/my-org/shop/activity: Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by example-ada.
 How to fix it: Have commit 60908a6 reviewed now, and record the result with `auditor waive`. To prevent this in the future, see `branches.pull_request_required`.
 
     waivers:
@@ -1345,8 +1345,8 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="duties.bypasses_explained" name="my-org/orders@main (operation)"/>
     <testcase classname="duties.bypasses_explained" name="my-org/pay@main (operation)"/>
     <testcase classname="duties.bypasses_explained" name="my-org/site@main (operation)"/>
-    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/37b7eaacb534 (operation)"/>
-    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
+    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/0a4b052f79db (operation)"/>
+    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/pay@main/b62014981129 (operation)"/>
@@ -1396,8 +1396,8 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/smoke-prod (design)"/>
-    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/37b7eaacb534 (operation)"/>
-    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
+    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/0a4b052f79db (operation)"/>
+    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/pay@main/b62014981129 (operation)"/>
@@ -1427,18 +1427,18 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
   </testsuite>
   <testsuite name="Branch protection" tests="70" failures="3" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="branches.no_bypass" name="my-org/shop@main (implementation)"><failure message="Unauthorized people, apps or workflows can bypass branch protection. For branch `main`, everyone with role `admin` can bypass these rules: pull requests, approvals, code owner reviews, dismissal of stale approvals, approval of the last push, status checks and linear history." type="high">Unauthorized people, apps or workflows can bypass branch protection
-https://github.com/my-org/shop/settings/branches: For branch `main`, everyone with role `admin` can bypass these rules: pull requests, approvals, code owner reviews, dismissal of stale approvals, approval of the last push, status checks and linear history.
+https://github.example.com/my-org/shop/settings/branches: For branch `main`, everyone with role `admin` can bypass these rules: pull requests, approvals, code owner reviews, dismissal of stale approvals, approval of the last push, status checks and linear history.
 How to fix it: Turn on "Do not allow bypassing the above settings" for branch `main` under Settings &gt; Branches of my-org/shop.
 
-    gh api -X POST repos/my-org/shop/branches/main/protection/enforce_admins</failure></testcase>
+    gh api -X POST https://api.github.example.com/repos/my-org/shop/branches/main/protection/enforce_admins</failure></testcase>
     <testcase classname="branches.conventional_titles" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="The title of a merged change does not state its type. The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`." type="low">The title of a merged change does not state its type
-https://github.com/my-org/shop/pulls?q=is:merged: The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`.
+https://github.example.com/my-org/shop/pulls?q=is:merged: The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`.
 How to fix it: Start each pull request title with a type such as `fix:`, and check the title in the pipeline. Then make
 GitHub use this title for the squashed commit: under Settings &gt; General &gt; "Allow squash merging", select
 "Default to pull request title". You cannot rename a merged change, so its finding remains until the
 merge is older than the audit period.</failure></testcase>
     <testcase classname="branches.no_long_lived" name="my-org/shop@redesign (operation)"><failure message="Old branches lead to large merges that are hard to test. Branch `redesign` was created more than a month ago. The maximum age is 2 days." type="low">Old branches lead to large merges that are hard to test
-https://github.com/my-org/shop/branches: Branch `redesign` was created more than a month ago. The maximum age is 2 days.
+https://github.example.com/my-org/shop/branches: Branch `redesign` was created more than a month ago. The maximum age is 2 days.
 How to fix it: Merge finished work in small parts, behind a feature flag if necessary. Then delete the branch, for
 example with `git push origin --delete BRANCH`. To delete branches automatically after a merge, turn on
 "Automatically delete head branches" under Settings &gt; General.</failure></testcase>
@@ -1495,14 +1495,14 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.squash_only" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.squash_only" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.squash_only" name="my-org/site@main (implementation)"/>
-    <testcase classname="branches.conventional_titles" name="my-org/mail@main/37b7eaacb534 (operation)"/>
-    <testcase classname="branches.conventional_titles" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
+    <testcase classname="branches.conventional_titles" name="my-org/mail@main/0a4b052f79db (operation)"/>
+    <testcase classname="branches.conventional_titles" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/site@main/065ea4aa7291 (operation)"/>
-    <testcase classname="branches.small_changes" name="my-org/mail@main/37b7eaacb534 (operation)"/>
-    <testcase classname="branches.small_changes" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
+    <testcase classname="branches.small_changes" name="my-org/mail@main/0a4b052f79db (operation)"/>
+    <testcase classname="branches.small_changes" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/pay@main/b62014981129 (operation)"/>
@@ -1817,7 +1817,7 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
   </testsuite>
   <testsuite name="Access" tests="3" failures="1" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
     <testcase classname="access.two_factor" name="organization/accounts/my-org (implementation)"><failure message="A stolen password is enough to use an account that can change production. 1 account that can change production in `my-org` has no second factor." type="medium">A stolen password is enough to use an account that can change production
-gh api orgs/my-org: 1 account that can change production in `my-org` has no second factor.
+https://api.github.example.com/orgs/my-org:20: 1 account that can change production in `my-org` has no second factor.
 How to fix it: Run `auditor access` to list the accounts, and ask their holders to add a second factor. Then turn on
 "Require two-factor authentication" under "Authentication security" in the settings of the organization.</failure></testcase>
     <testcase classname="access.leavers_removed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>

@@ -181,7 +181,9 @@ def test_printed_waiver_covers_its_finding(auditor, tmp_path):
     states = {}
     for name, text in {
         "unchanged": waiver(printed.out),
-        "complete": waiver(printed.out, reason="the second group starts in May", requested_by="sam", approved_by="ada"),
+        "complete": waiver(
+            printed.out, reason="the second group starts in May", requested_by="example-sam", approved_by="example-ada"
+        ),
     }.items():
         settings = re.sub(r"(?ms)^waivers:\n(?:  .*?\n)+", "", demo.read_text())
         (tmp_path / "auditor.yaml").write_text(f"{settings}\n{text}")

@@ -18,7 +18,7 @@ def test_the_example_names_who_can_act_alone_and_what_was_not_read(auditor, tmp_
     assert outcome.code == 3
     assert "Incomplete: The users and groups on the gocdnext server were not read." in outcome.out
     entries = json.loads((tmp_path / "access.json").read_bytes())["entries"]
-    assert {entry["name"] for entry in entries if entry["alone"]["count"]} == {"ada", "sam"}
+    assert {entry["name"] for entry in entries if entry["alone"]["count"]} == {"example-ada", "example-sam"}
 
 
 def test_a_complete_list_has_the_exit_code_0_and_the_bytes_of_the_api(auditor, tmp_path):

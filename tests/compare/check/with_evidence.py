@@ -42,7 +42,7 @@ def pay(tmp_path, monkeypatch):
     declared = declared.partition("      - path: my-org/shop")[0] + declared.partition("rendered/orders.yaml\n")[2]
     (folder / "auditor.yaml").write_text(declared)
     git(folder, "init", "-q", "-b", "main")
-    git(folder, "remote", "add", "origin", "https://github.com/my-org/pay.git")
+    git(folder, "remote", "add", "origin", "https://github.example.com/my-org/pay.git")
     commit(folder, "begin")
     git(folder, "switch", "-q", "-c", "work")
     (tmp_path / DOCUMENT).write_bytes(evidence.encode(demo()))

@@ -39,7 +39,8 @@ def follow(report: Report, name: str, github: GitHub, folder: Path) -> list[str]
         key: msgspec.structs.replace(source, uri=source.uri.replace(github.url, "https://api.github.com"))
         for key, source in report.sources.items()
     }
-    report, token = msgspec.structs.replace(report, sources=sources), add_cli_token(github.world, "ada", "admin:org")
+    owner = "example-ada" if "example-ada" in github.world.users else "ada"
+    report, token = msgspec.structs.replace(report, sources=sources), add_cli_token(github.world, owner, "admin:org")
     steps, others = list_steps(report, name), []
     assert steps
     row, output = next(row for row in services.rows(report) if row.name == name), io.StringIO()
@@ -79,18 +80,26 @@ def audit_demo(folder: Path) -> Report:
     settings, store = config.load(folder / config.NAME), ResponseStore(folder / package_data.RESPONSES, now=DEMO_AS_OF)
     sources = ["github", "github_actions", "gocdnext", "repository"]
     collect.collect(settings, auditing.library(), as_of=DEMO_AS_OF, only=sources, answers=store)
-    return auditing.judge(auditing.collect(folder, responses=ResponseStore(store.folder, replay=True, offline=True)))
+    return replay_demo(folder)
+
+
+def replay_demo(folder: Path) -> Report:
+    store = ResponseStore(folder / package_data.RESPONSES, replay=True, offline=True)
+    return auditing.judge(auditing.collect(folder, responses=store))
 
 
 def test_the_plans_of_the_demo(monkeypatch):
     monkeypatch.setenv("GITHUB_TOKEN", compliant.ADMINISTRATOR)
-    before, world = auditing.judge(auditing.demo()), compliant.demo()
+    with package_data.unpacked_demo() as folder:  # `follow` runs the commands for github.com
+        path = folder / config.NAME
+        path.write_text(path.read_text().replace(compliant.DEMO_API, "https://api.github.com"))
+        before, world = replay_demo(folder), compliant.packaged_demo()
     expected = deepcopy(world.repositories)
     names = [name for name in before.services if list_steps(before, name)]
     assert names == ["my-org/mail", "my-org/shop"]
     with GitHub(world, checked=False) as github, package_data.unpacked_demo() as folder:
         path = folder / config.NAME
-        path.write_text(path.read_text().replace("github: {", f'github: {{api_url: "{github.url}", '))
+        path.write_text(path.read_text().replace(compliant.DEMO_API, github.url))
         for name in names:
             assert not follow(before, name, github, folder)
             assert_promise(before, audit_demo(folder), name)

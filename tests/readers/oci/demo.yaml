@@ -28,7 +28,7 @@ ghcr.io/my-org/mail:
       builder: https://github.com/my-org/mail/.github/workflows/release.yml@refs/heads/main
       source: https://github.com/my-org/mail
       commit: acbdd7c7c85f58a6bb6d4810de47bdbaa4e049b6
-      run: https://github.com/my-org/mail/actions/runs/5003/attempts/1
+      run: https://github.example.com/my-org/mail/actions/runs/5003/attempts/1
 # The release workflow of `orders` built it from the commit of pull request 3. As for `mail`, the release key replaces
 # the keyless signatures, because verify.html cannot verify those in the evidence bundle of the demo.
 ghcr.io/my-org/orders:

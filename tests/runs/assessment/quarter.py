@@ -34,8 +34,8 @@ WAIVER = WaiverSpec(
     control="duties.bypasses_explained",
     subject=WAIVED,
     reason="Nobody else was there, and customers could not pay. Sam read the change the next morning (INC-12).",
-    requested_by="ada",
-    approved_by="sam",
+    requested_by="example-ada",
+    approved_by="example-sam",
     expires="2027-06-30",
 )
 

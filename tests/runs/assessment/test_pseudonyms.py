@@ -10,7 +10,7 @@ from auditor.runs.store import Store
 from tests.runs.assessment import quarter
 
 pytestmark = pytest.mark.slow
-PEOPLE = re.compile(rb"(?<![\w-])(ada|dana|dina|ben|lee|sam)(?![\w-])")
+PEOPLE = re.compile(rb"(?<![\w-])(example-(?:ada|dina|sam)|dana|ben|lee)(?![\w-])")
 
 
 @pytest.fixture(scope="module")

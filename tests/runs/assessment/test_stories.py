@@ -128,8 +128,8 @@ def test_bypass_with_later_waiver(weeks):
     ]
     assert (deviation.unwaived, deviation.waivers[0].requested_by, deviation.waivers[0].approved_by) == (
         2,
-        "ada",
-        "sam",
+        "example-ada",
+        "example-sam",
     )
     [test] = assessment.controls["duties.bypasses_explained"].tests
     assert {item.outcome for item in test.items if item.subject == quarter.WAIVED} == {"waived"}

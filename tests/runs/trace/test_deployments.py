@@ -13,7 +13,7 @@ from auditor.runs.trace.html import render
 from tests import auditing
 
 DEPLOYMENT = "my-org/mail#deployments/803"
-RUNS = "https://github.com/my-org/mail/actions/runs"
+RUNS = "https://github.example.com/my-org/mail/actions/runs"
 
 
 @functools.cache
@@ -40,9 +40,11 @@ def changed(*gaps, **fields):
 def test_the_trace_reaches_the_run_and_the_approver():
     [line] = section(demo())
     assert (line.state, line.page) == ("pass", f"{RUNS}/5004")
-    assert line.text.endswith("to production on 2026-11-11, started by bo, approved by cleo")
+    assert line.text.endswith("to production on 2026-11-11, started by example-bo, approved by example-cleo")
     page = render(trace(demo()))
-    assert all(text in page for text in (f'href="{RUNS}/5003/attempts/1"', f'href="{RUNS}/5004"', "approved by cleo"))
+    assert all(
+        text in page for text in (f'href="{RUNS}/5003/attempts/1"', f'href="{RUNS}/5004"', "approved by example-cleo")
+    )
 
 
 def test_images_of_other_ci_systems_have_no_such_section():
@@ -52,10 +54,10 @@ def test_images_of_other_ci_systems_have_no_such_section():
 @pytest.mark.parametrize(
     ("fields", "state", "ending"),
     [
-        ({"started_by": ["cleo"]}, "fail", "approved by cleo (also started the run)"),
+        ({"started_by": ["example-cleo"]}, "fail", "approved by example-cleo (also started the run)"),
         ({"approvals": [], "bypass": "unapproved"}, "fail", "no approval recorded"),
         ({"approvals": [], "required": 0}, "", "The environment has no required reviewers"),
-        ({"approvals": None, "bypass": None}, "unknown", "started by bo. The run was deleted"),
+        ({"approvals": None, "bypass": None}, "unknown", "started by example-bo. The run was deleted"),
     ],
 )
 def test_the_state_follows_the_controls(fields, state, ending):
@@ -95,7 +97,10 @@ def test_without_provenance_the_certificate_names_the_run(is_trusted):
         for name, signature in demo().image_signature.items()
     }
     page = render(trace(replace(demo(), image_attestation={}, image_signature=signatures)))
-    assert ("signed in run" in page, "started by bo, approved by cleo" in page) == (is_trusted, is_trusted)
+    assert ("signed in run" in page, "started by example-bo, approved by example-cleo" in page) == (
+        is_trusted,
+        is_trusted,
+    )
 
 
 def statements(evidence):

@@ -13,7 +13,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from tests.servers.github import deployments, history, platforms
+from tests.servers.github import deployments, example_people, history, platforms
 from tests.servers.github.environments import Environment
 from tests.servers.github.world import (
     Actors,
@@ -29,6 +29,8 @@ from tests.servers.github.world import (
 )
 
 DEMO = Path(__file__).resolve().parents[3] / "fixtures/demo"
+DEMO_API = "https://api.github.example.com"
+"""The server in the demo's auditor.yaml."""
 CHECK, CI, RELEASER = "gocdnext / pr", 7001, 7002
 ACTIONS = 15368
 """The ID of the app GitHub Actions."""
@@ -122,6 +124,11 @@ def demo() -> World:
     return made
 
 
+def packaged_demo() -> World:
+    """Return `demo()` with the names that fixtures/demo has."""
+    return example_people.add_prefix(demo())
+
+
 def _add_site(made: World) -> None:
     """Add a repository that Vercel deploys after each merge."""
     site = _repository(made, "site", SITE, checks=("test", "test"), app="github-actions")
@@ -212,7 +219,7 @@ def _repository(
     """Create a repository with its history. `checks`: the status checks of pull requests and of the default branch."""
     folder = DEMO / "my-org" / name
     files = {
-        path.relative_to(folder).as_posix(): path.read_bytes()
+        path.relative_to(folder).as_posix(): example_people.remove_prefix(path.read_bytes())
         for path in sorted(folder.rglob("*"))
         if path.is_file() and path.name not in {"releases.yaml", "translations.yml"}  # `world` has only gocdnext
     }

@@ -6,7 +6,7 @@ import random
 import pytest
 
 from tests.collectors.github.attacks import ways_in
-from tests.servers.github import compliant, history
+from tests.servers.github import compliant, example_people, history
 from tests.servers.github.gate import Proposal, can_dismiss, can_merge, can_push
 from tests.servers.github.generated import configuration, reviews, ruleset
 from tests.servers.github.world import Actors, Key, Protection, Ruleset
@@ -64,7 +64,7 @@ def test_the_demo_holds_the_files_of_the_demo():
     for name in ("pay", "shop"):
         made, folder = world.repositories[f"my-org/{name}"], compliant.DEMO / "my-org" / name
         files = {
-            path.relative_to(folder).as_posix(): path.read_bytes()
+            path.relative_to(folder).as_posix(): example_people.remove_prefix(path.read_bytes())
             for path in folder.rglob("*")
             if path.is_file() and path.name not in {"releases.yaml", "translations.yml"}
         }
