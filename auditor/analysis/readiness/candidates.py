@@ -120,8 +120,8 @@ def _merge(found: list[Candidate], sources: list[Candidate]) -> list[Candidate]:
             known[key.lower()].append(each)
     remaining: list[Candidate] = []
     for source in sources:
-        if (same := _find_same(source, known)) is not None:
-            same.add(source)
+        if (namesake := _find_same(source, known)) is not None:
+            namesake.add(source)
         else:
             remaining.append(source)
             known[simplify(source)].append(source)

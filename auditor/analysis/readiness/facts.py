@@ -45,7 +45,7 @@ class TableFacts:
         evidence: Evidence,
         unread_code: Collection[str],
         main_images: Mapping[str, str],
-        deploying: Collection[str],
+        deploying: Collection[str] = (),
     ) -> None:
         self._report, self._evidence, self._unread_code = report, evidence, unread_code
         self._main_images = main_images
