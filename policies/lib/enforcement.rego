@@ -48,7 +48,8 @@ _for_warning_rules(coverages, rules) := {"fix": _dry_run, "example": ""} if {
 _dry_run := concat(" ", [
 	"The policy only warns. Enforce it, and set its failure policy to `Fail`, when all running images pass it.",
 	"This command then prints no warning:",
-	"`kubectl get pods -n NAMESPACE --field-selector status.phase=Running -o json | kubectl replace --dry-run=server -f -`.",
+	"`kubectl get pods -n NAMESPACE --field-selector status.phase=Running -o json |",
+	"kubectl replace --dry-run=server -f -`.",
 ])
 
 # The rules that only warn about images of the pattern.

@@ -44,7 +44,7 @@ watch_values(job, touch, name) := {
 
 # Otherwise, the rollback of the next release would restore the aborted one.
 # Without a revision, Helm restores the previous one, also if its migration failed.
-_on_failure(touch) := sprintf(" || { helm rollback %v \"$(%v)\" -n %v; exit 1; }", [name, last, namespace]) if {
+_on_failure(touch) := sprintf(` || { helm rollback %v "$(%v)" -n %v; exit 1; }`, [name, last, namespace]) if {
 	touch.tool == "helm"
 	[name, namespace] := [touch.name, touch.namespace]
 	name != ""

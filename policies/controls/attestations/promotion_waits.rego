@@ -24,7 +24,13 @@
 #   subjects: [job.pipeline, job.publishes, job.tag_creations.what, pipeline.name]
 #   subjects_description: jobs in release pipelines that publish a release tag
 #   reads: [job.publishes, job.after]
-#   looks_up: [job.pipeline, job.scans, job.signs, job.attests]
+#   looks_up:
+#     - job.pipeline
+#     - job.scans
+#     - job.signs
+#     - job.attests
+#     - absent repository.remote
+#     - absent hosted_repository.server
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]

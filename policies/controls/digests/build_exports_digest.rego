@@ -25,7 +25,11 @@
 #   subjects: [job.builds, job.pipeline, job.publishes, job.tag_creations.what, pipeline.name]
 #   subjects_description: jobs in release pipelines that build and push an image
 #   reads: [job.builds]
-#   looks_up: [job.after, absent job.touches]
+#   looks_up:
+#     - job.after
+#     - absent job.touches
+#     - absent repository.remote
+#     - absent hosted_repository.server
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]

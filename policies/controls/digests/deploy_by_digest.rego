@@ -59,6 +59,8 @@
 #   subjects_description: jobs that deploy images to staging or production
 #   reads: [job.touches]
 #   looks_up:
+#     - absent repository.remote
+#     - absent hosted_repository.server
 #     - absent job.builds
 #     - absent job.publishes
 #     - absent job.digest_checks

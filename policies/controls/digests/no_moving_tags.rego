@@ -23,6 +23,7 @@
 #   subjects: [job.publishes, job.pipeline, job.tag_creations.what, pipeline.name]
 #   subjects_description: jobs in release pipelines that publish an image
 #   reads: [job.publishes]
+#   looks_up: [absent repository.remote, absent hosted_repository.server]
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]

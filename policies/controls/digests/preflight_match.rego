@@ -28,6 +28,8 @@
 #   subjects_description: jobs that deploy to production
 #   reads: [job.after, job.digest_checks, job.touches.namespace]
 #   looks_up:
+#     - absent repository.remote
+#     - absent hosted_repository.server
 #     - absent job.pipeline
 #     - absent job.digest_checks
 #     - absent job.builds

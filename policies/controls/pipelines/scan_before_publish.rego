@@ -23,7 +23,12 @@
 #   subjects: [job.pipeline, job.publishes, pipeline.name]
 #   subjects_description: release pipelines that publish an image with a release tag
 #   reads: [job.pipeline, job.publishes, job.after, job.scans, job.signs]
-#   looks_up: [absent job.builds, absent job.publishes, absent job.digest_checks]
+#   looks_up:
+#     - absent job.builds
+#     - absent job.publishes
+#     - absent job.digest_checks
+#     - absent repository.remote
+#     - absent hosted_repository.server
 #   per: repository
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC7.1, CC8.1]

@@ -39,6 +39,8 @@
 #   subjects_description: jobs that scan for vulnerabilities, secrets or misconfigurations
 #   reads: [job.scans]
 #   looks_up:
+#     - absent repository.remote
+#     - absent hosted_repository.server
 #     - job.pipeline
 #     - pipeline.name
 #     - absent job.builds

@@ -6,8 +6,8 @@
 #   - A ✕ or a ! fails. A waiver for the finding behind a ✕ gives a !, and so does a confirmation for a ?.
 #   - A ? gives an unknown result. So does a prerequisite that was not evaluated, for example because Vercel
 #     deploys the service. A prerequisite that does not apply has no result.
-#   - A service that is only assumed to run in production gives an unknown result instead of a finding. The name
-#     of a repository matches such a service only if the repository has no other.
+#   - A service that is only assumed to run in production gives an unknown result instead of a finding.
+#     The name of a repository matches such a service only if the repository has no other.
 #   - An entry of `services` that matches no service gives an unknown result, because the service may not have
 #     been read.
 #   - `duties.two_people_at_least` checks the number of people that a change needs.

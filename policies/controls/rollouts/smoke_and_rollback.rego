@@ -25,7 +25,7 @@
 #   - A job that deploys only after a failure counts as a rollback if it or its step is named like one.
 #   - A rollback in a workflow that follows with `workflow_run` gives an unknown result.
 #   - Jobs that only commit to a deployment repository are not evaluated, because they end before the rollout.
-#   - `helm rollback` counts without a revision number. It then restores the previous revision, even a failed one.
+#   - `helm rollback` counts without a revision. It then restores the previous one, even if that failed.
 #   - The control applies on every platform. It skips containers that run only once or on a schedule.
 # related_resources:
 #   - ref: https://klinux.github.io/gocdnext/docs/concepts/trunk-based-release/
