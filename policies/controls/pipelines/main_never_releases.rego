@@ -310,7 +310,7 @@ _release_image_finding(id, job, publish) := {
 
 _production_finding(id, job, touch) := {
 	"subject": job.pipeline, "message": message, "at": touch.at,
-	"absent": absent, "fix": fix,
+	"absent": absent, "fix": fix, "fix_at": _fix_location(id, job, touch),
 	"needs": data.lib.ci.gate_needs(id, job), "edit": data.lib.ci.gate_edit(id, job),
 	"values": ["change", _on_merges(job), data.lib.platforms.program_name(touch)], "items": items,
 } if {
@@ -418,6 +418,12 @@ _production_fixes[id] := fix if {
 	fixes := [data.lib.fixes.by_credential(id, job), _move_fix(id, job, "production")]
 	fix := [text | some text in fixes; text != ""][0]
 }
+
+# An environment belongs to the job, also if the command is in a script or an action.
+_fix_location(id, job, touch) := job.at if {
+	_unapproved_jobs[id]
+	data.lib.ci.gate_needs(id, job) == "reviewers"
+} else := touch.at
 
 # An approved job has a finding only for an action that also runs without a release.
 _move_fix(id, job, role) := "Require the output `release_created` of release-please in the step's `if`." if {

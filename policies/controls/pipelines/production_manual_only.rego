@@ -84,7 +84,7 @@ _pipelines[id] := pipeline if {
 
 failures contains {
 	"subject": id, "message": message, "at": start.at, "absent": absent,
-	"fix": how.fix, "example": how.example,
+	"fix": how.fix, "example": how.example, "fix_at": _fix_location(id, how, start),
 	"needs": data.lib.ci.needs(how), "items": items,
 } if {
 	some id, pipeline in _pipelines
@@ -214,10 +214,17 @@ _how(id, pipeline, start) := {"fix": texts[0], "example": ""} if {
 	)
 } else := data.lib.github_actions.approval_gate(first, input.job[first]) if {
 	data.lib.ci.is_github(pipeline)
-	first := min({[job.gates != [], job_id] |
-		some job_id, job in _production_jobs(id)
-		not data.lib.gates.reviewed(job)
-	})[1]
+	first := _first_unapproved(id)
 } else := data.lib.gocdnext.manual_start(start) if {
 	data.lib.ci.is_gocdnext(pipeline)
 } else := {"fix": "", "example": ""}
+
+_first_unapproved(id) := min({[job.gates != [], job_id] |
+	some job_id, job in _production_jobs(id)
+	not data.lib.gates.reviewed(job)
+})[1]
+
+# The job can be in a called workflow. GitHub rejects `environment` in the calling job.
+_fix_location(id, how, start) := input.job[_first_unapproved(id)].at if {
+	data.lib.ci.needs(how) == "reviewers"
+} else := start.at
