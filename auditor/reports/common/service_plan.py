@@ -75,6 +75,11 @@ class Step(Struct, frozen=True):
         return self.adds_people and not self.fixes[0].control
 
     @property
+    def adds_reviewers(self) -> bool:
+        """Return whether the environment that this step moves secrets to must also have required reviewers."""
+        return any("an environment with required reviewers" in fix.text for fix in self.fixes)
+
+    @property
     def settings(self) -> list[GithubSetting]:
         """Return the settings on GitHub to change."""
         return list(dict.fromkeys(each for fix in self.fixes for each in fix.settings or ()))

@@ -27,12 +27,14 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.plan_limits import Limit, is_missing, remove_limit, select_limit
+from auditor.analysis.settings.commands import find_site
 from auditor.model.control import PARTS, PEOPLE_CONTROL
 from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At, Source
 from auditor.model.question import Answer
 from auditor.model.record import group_by
 from auditor.model.report import Finding, Report, Result
+from auditor.model.setting_change import GithubSetting
 from auditor.reports.common import shared
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.service_plan import Step, find_example, find_pinned, list_all_steps
@@ -57,6 +59,8 @@ _MOST_NESTED_CALLS = 10
 """GitHub's limit for called workflows. It also ends the search if two repositories pin each other."""
 _ARCHIVE = re.compile(r"([^/@]+/[^/@]+)@[0-9a-f]{7,40}(?:/(.*))?")
 """The URI of a file in a commit of a repository: `OWNER/NAME@COMMIT/PATH`."""
+_NEW_GATE = re.compile(r"Add environment `([^`]+)` with required reviewers")
+"""The start of a fix that gives a job its first environment."""
 _NEW_FILE = re.compile(r"# (\.github/workflows/[\w.-]+)\n")
 """The first line of a text to paste that is a whole file."""
 
@@ -135,10 +139,9 @@ def plan_edits(report: Report, problems: Iterable[Problem] = (), prerequisite: i
 
     step_edits = _collect_step_edits(report, steps, findings)
     starter_edits = [_build_starter_edit(number, prerequisites) for number, prerequisites in starter.steps.items()]
-    required_lines = _find_required_lines(steps, open_inputs)
-    finding_edits, obsolete_edits = _collect_finding_edits(report, findings, problems, starter, required_lines)
+    finding_edits, obsolete_edits = _collect_finding_edits(report, findings, problems, starter, steps, open_inputs)
     answer_edits = _collect_answer_edits(report, open_inputs, findings)
-    edits = [*step_edits, *starter_edits, *_wait_for_moves(finding_edits, steps), *answer_edits]
+    edits = [*step_edits, *starter_edits, *finding_edits, *answer_edits]
 
     available = _join_equal_edits(edit for edit in edits if not is_missing(edit.plan_limit))
     plan = Plan(
@@ -178,8 +181,12 @@ def _list_unplanned_findings(report: Report, steps: list[Step]) -> list[tuple[Re
     fixes_by_location = group_by(fixes, lambda fix: fix.at)
     planned_edits = {(fix.control, file_edit.at) for fix in fixes for file_edit in fix.edits or ()}
     limits_branches = any(setting.type == "environment_branches" for step in steps for setting in step.settings)
+    planned_gates = set(_list_planned_gates(report, steps))
 
     def is_planned(result: Result, finding: Finding) -> bool:
+        gate = _NEW_GATE.match(finding.fix)
+        if gate and (result.container, gate[1], _locate_fix(finding)) in planned_gates:
+            return True
         if (result.control, _locate_fix(finding)) in planned_edits:
             return True
         if any(_repeats_fix(finding, fix) for fix in fixes_by_location.get(finding.at, ())):
@@ -187,6 +194,17 @@ def _list_unplanned_findings(report: Report, steps: list[Step]) -> list[tuple[Re
         return limits_branches and _THROUGH_ENVIRONMENT in (finding.items or ())
 
     return [(result, finding) for result, finding in _list_findings(report) if not is_planned(result, finding)]
+
+
+def _list_planned_gates(report: Report, steps: list[Step]) -> Iterator[tuple[str, str, At]]:
+    """Yield the repository, the environment and the location of each job that a step gives an approval gate.
+
+    Only a step without commands includes the reviewers. Its repository was not read from GitHub.
+    """
+    for step in steps:
+        for move in step.moves:
+            if step.adds_reviewers and not find_site(move.repository, report.sources):
+                yield from ((move.repository, move.name, edit.at) for edit in step.edits if edit.example)
 
 
 def _list_findings(report: Report) -> Iterator[tuple[Result, Finding]]:
@@ -301,7 +319,8 @@ def _collect_finding_edits(
     findings: list[tuple[Result, Finding]],
     problems: Iterable[Problem],
     starter: Starter,
-    required_lines: set[tuple[str, Hashable]],
+    steps: list[Step],
+    open_inputs: list[_OpenInput],
 ) -> tuple[list[Edit], list[Edit]]:
     """Return the edits of findings in two lists: those to make, and those that the starter makes obsolete."""
     problem_ids = {}
@@ -311,6 +330,8 @@ def _collect_finding_edits(
                 problem_ids[result.key, finding.message] = (problem.id,)
 
     tiers = Tiers(report)
+    required_lines = _find_required_lines(steps, open_inputs)
+    moves = group_by((move for step in steps for move in step.moves), lambda move: move.repository)
     edits, obsolete_edits = [], []
     for result, finding in findings:
         control = report.controls[result.control]
@@ -327,6 +348,8 @@ def _collect_finding_edits(
             controls=(result.control,),
             prerequisites=(control.prerequisite,) if control.prerequisite else (),
             is_urgent=is_urgent,
+            # A called workflow can be in another repository than the secrets that it gets.
+            waits_for=_find_awaited(edit, [*moves.get(edit.repository, ()), *moves.get(result.container, ())]),
         )
         if not starter_step and result.key in starter.replaced and control.step != _URGENT:
             obsolete_edits.append(edit)
@@ -360,12 +383,9 @@ def _build_finding_edit(report: Report, result: Result, finding: Finding) -> Edi
     return edit
 
 
-def _wait_for_moves(edits: list[Edit], steps: list[Step]) -> Iterator[Edit]:
-    """Yield the edits of findings. One that names a secret which a plan moves waits for the new environment."""
-    moves = group_by((move for step in steps for move in step.moves), lambda move: move.repository)
-    for edit in edits:
-        own = (move for move in moves.get(edit.repository, ()) if any(f"`{it}`" in edit.text for it in move.values))
-        yield replace(edit, waits_for=next((move.name for move in own), ""))
+def _find_awaited(edit: Edit, moves: list[GithubSetting]) -> str:
+    """Return the new environment of a moved secret that the edit of a finding names. Empty if it names none."""
+    return next((move.name for move in moves if any(f"`{name}`" in edit.text for name in move.values)), "")
 
 
 def _collect_answer_edits(

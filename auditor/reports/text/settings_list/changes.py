@@ -29,8 +29,9 @@ from auditor.model.report import Finding, Report, Result
 from auditor.model.setting_change import GithubSetting
 from auditor.reports.common.service_plan import Step, list_all_steps
 from auditor.reports.common.tiers import Tiers
-from auditor.reports.text import emergency_bypass
+from auditor.reports.text import emergency_bypass, plan_parts
 from auditor.reports.text.edits import is_for_owner, is_setting
+from auditor.words import join_quoted
 
 CHECK_CONTROL = "audit.check_required"
 """The control that requires `auditor check` as a status check of pull requests."""
@@ -58,6 +59,8 @@ class Change(Struct, frozen=True, kw_only=True):
     at: At
     settings: list[GithubSetting] = []
     """The settings that a command changes. Empty if there is no command."""
+    moves: list[GithubSetting] = []
+    """The secrets that a plan moves to an environment, with or without a command. A later step deletes the old ones."""
     warnings: list[str] = []
     example: str = ""
     """Text to paste, if there is no command."""
@@ -168,16 +171,33 @@ def _build_step_change(
     # Without a command, the texts are the title of the step, so it needs all of them.
     new_fixes = [fix for fix in fixes if not is_described(fix)] if has_command else fixes
     texts = []
-    if new_fixes:
+    if remaining_step.moves and not has_command:
+        texts = _describe_manual_move(remaining_step)
+    elif new_fixes:
         new_step = Step(new_fixes)
         texts = new_step.details or [new_step.title]
     return Change(
         texts=texts,
         at=fixes[0].at,
         settings=settings if has_command else [],
+        moves=remaining_step.moves,
         warnings=warnings,
         adds_people=step.adds_people,
     )
+
+
+def _describe_manual_move(step: Step) -> list[str]:
+    """Return how to prepare an environment without a command. Jobs need the old secrets until their edits are merged."""
+    first = step.moves[0]
+    names = join_quoted(sorted({name for move in step.moves for name in move.values}))
+    texts = [f"Add {names} to environment `{first.name}` of {first.repository}."]
+    if refs := sorted({ref for each in step.settings if each.type == "environment_branches" for ref in each.values}):
+        texts.append(f"Create the environment if it is missing, and allow only {join_quoted(refs)}.")
+    if step.adds_reviewers:
+        texts.append(
+            'Add required reviewers, turn on "Prevent self-review", and turn off the bypass for administrators.'
+        )
+    return [*texts, f"Enter a new value for each secret, and keep the old secret until part {plan_parts.CLEANUP}."]
 
 
 def _list_findings(report: Report) -> Iterator[tuple[Result, Finding]]:

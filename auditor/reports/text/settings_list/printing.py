@@ -193,8 +193,7 @@ def _build_app_step(report: Report, app: NightlyApp) -> _Step:
 
 def _group_secret_moves(plan_changes: list[Change]) -> list[list[GithubSetting]]:
     """Return the moves of secrets to an environment, in one list for each repository."""
-    settings = (setting for change in plan_changes for setting in change.settings)
-    moves = (setting for setting in settings if setting.type == "secret" and setting.values)
+    moves = (move for change in plan_changes for move in change.moves if move.values)
     return list(group_by(moves, lambda move: move.repository).values())
 
 
