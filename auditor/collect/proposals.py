@@ -23,6 +23,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.production.rules import RULES, describe_reason
+from auditor.analysis.readiness.proposals import propose_services
 from auditor.analysis.scope.declared import remove_variants
 from auditor.analysis.scope.entry_lines import escape_name, escape_repository
 from auditor.analysis.scope.recorded_systems import APP_SUFFIX
@@ -32,7 +33,6 @@ from auditor.collect.clusters.proposals import ClusterProposal
 from auditor.collect.resolve.entries.non_production import find_used_repositories
 from auditor.collect.resolve.services.other_systems import find_platform
 from auditor.collect.resolve.services.production_jobs import list_changes
-from auditor.collect.service_proposals import propose_services
 from auditor.config.services import MAX_NAME
 from auditor.discovery.platforms import PLATFORMS
 from auditor.evidence.compressed import with_entries

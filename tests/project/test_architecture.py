@@ -50,7 +50,7 @@ def test_only_listed_modules_read_the_patterns_for_first_party_images():
         collect/resolve/chart_ownership collect/resolve/images_in_production collect/resolve/releases/running
         collectors/helm/inspection collectors/kubernetes/live/probing collectors/kubernetes/live/publishers
         collectors/kubernetes/ownership collectors/helm/listed_items collect/resolve/releases/trusted_signers
-        collect/starter/__init__
+        collect/starter/__init__ analysis/readiness/candidates
     """
     others = {
         "collect/document": "tests whether there are patterns",

@@ -8,7 +8,7 @@ that prevent a ✓, `cells` decides the marks, `rows` adds the people, and `cert
 names what a ✓ assumes to be installed, and `unlisted` what has no row. `provenance` finds the repositories of images in
 registries, and `questions` asks for the code and namespaces that the table lacks. `shares` divides a result among the
 services of one chart or pipeline. `containers` lists what they run, and `deliveries` what applies them. `facts`
-gives the table to the controls that read it, and `identities` has the IDs of these facts.
+gives the table to the controls that read it, `identities` has the IDs of these facts, and `proposals` serves `init`.
 
 The table is built as the last step of an evaluation, and the report stores it. Formats and `auditor check` read it with
 `readiness_of`. Each prerequisite gets the worst mark of its results and requirements. In METADATA, `essential` names

@@ -19,6 +19,7 @@ from auditor.analysis.scope.services import is_non_production, list_named_servic
 from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_build_image
 from auditor.model.evidence import Evidence
 from auditor.model.facts.pipelines import Job
+from auditor.model.ids import parent_of
 from auditor.model.record import group_by
 
 _NO_SERVICES = frozenset(
@@ -180,8 +181,8 @@ def write_name(text: str) -> str:
 
 
 def _may_be_service(push: Candidate, evidence: Evidence) -> bool:
-    patterns = evidence.scope.production.images if declares_images(evidence.scope) else ["*"]
-    is_listed = patterns == ["*"] or all(matches_images(patterns, image) for image in push.images)
+    scope = evidence.scope
+    is_listed = not declares_images(scope) or all(matches_images(scope.production.images, it) for it in push.images)
     return is_listed and not is_auxiliary(push.name, push.repository)
 
 
@@ -207,7 +208,7 @@ def _list_pushes(evidence: Evidence, repository: str, identity: str) -> Iterator
     running = {each.image: each.name for each in job.production_images or () if each.is_release}
     pushed = [each.image for each in job.builds or () if each.pushes]
     pushed += [each.image for each in job.publishes or () if each.by == "build"]
-    files = {each.partition("#")[0].removeprefix("./") for each in job.dockerfiles or ()}
+    files = {parent_of(each).removeprefix("./") for each in job.dockerfiles or ()}
     has_one_build = len(files) == len({each.at for each in job.builds or ()}) == 1
     dockerfile = min(files) if has_one_build and "*" not in min(files) else ""
     for image in dict.fromkeys(pushed):

@@ -10,7 +10,7 @@ from auditor.analysis.readiness.candidates import is_auxiliary_folder
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.footprint import Footprint
 from auditor.model.evidence import Evidence
-from auditor.model.ids import repository_of
+from auditor.model.ids import local_name, repository_of
 from auditor.model.readiness import ReadinessCell, ReadinessRow
 from auditor.model.record import group_by
 from auditor.model.report import Report
@@ -133,4 +133,4 @@ class Certainty:
         if not self._unread.isdisjoint(map(repository_of, pushing)):
             return ""
         verb = "signs" if family == "signatures" else "attests"
-        return f"`{pushing[0].partition('#')[2]}` pushes the image, and no job or script {verb} it."
+        return f"`{local_name(pushing[0])}` pushes the image, and no job or script {verb} it."

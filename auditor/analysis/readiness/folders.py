@@ -50,9 +50,8 @@ class Folders:
         self._everywhere: dict[str, set[Candidate]] = defaultdict(set)
         """The names that the image of a candidate can have in another repository."""
         for each in candidates:
-            nested = simplify_name(
-                "".join(each.folder.split("/")[-2:]), each.repository
-            )  # `orders/api` as `orders-api`
+            # The folder `orders/api` can have the image `orders-api`.
+            nested = simplify_name("".join(each.folder.split("/")[-2:]), each.repository)
             for name in {simplify(each), nested} if "/" in each.folder else [simplify(each)]:
                 self._by_name[each.repository, name].append(each)
                 self._everywhere[name].add(each)

@@ -47,7 +47,7 @@ class Owners:
         updated = tuple(updated_image_id(cluster, "") for cluster in clusters)
         for gap in (each for each in evidence.gaps if each.kind == "workload_migration"):
             if gap.path.startswith(updated):  # a doubt about one image concerns no other service
-                self._rows.setdefault(gap.path.partition("#")[0], set())
+                self._rows.setdefault(parent_of(gap.path), set())
         self._add_rendered(evidence)
         for coverage, rules in inventory.namespaces.rules.items():
             self._rows.setdefault(coverage, set())
