@@ -103,8 +103,7 @@ def _record(match: Match, repository: Repository) -> None:
     touch = replace(change.touch, namespace=change.touch.namespace or "", production_reason=cause)
     if result == "question":
         reason = questions.describe_doubt(change.touch, job)
-        is_unlikely = rule.is_unlikely and not job.context.identity_tokens  # a gocdnext server does not show them
-        if is_unlikely or questions.is_one_question(change, repository):
+        if rule.is_unlikely or questions.is_one_question(change, repository):
             questions.record_possible_change(job, touch, rule.question.format(job=job, touch=touch) or reason)
         else:
             job.question = job.question or job.ask(reason, touch.at)

@@ -92,7 +92,7 @@ def has_only_channels(job: JobSigns) -> bool:
     """Return whether only branches that are named after release channels start a job without an environment. The default
     branch is a channel only beside another one."""
     branches = job.listed_branches
-    is_listed = bool(job.branches) or len(branches) > 1
+    is_listed = len(branches) > 1 or bool(branches and job.branches)
     return set(job.causes) == {"push"} and is_listed and _CHANNELS.issuperset(branches) and not job.has_gate
 
 

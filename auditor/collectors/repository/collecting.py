@@ -38,6 +38,7 @@ from auditor.model.facts.migrations import Migration
 from auditor.model.facts.repository import Ownership, Repository, RiskPath, RuleFile
 from auditor.model.question import AnswerType, Topic
 from auditor.readers.folders import walk_names
+from auditor.readers.git import placeholders
 from auditor.readers.git.missing import EMPTY_SUBMODULE, submodules
 from auditor.readers.text import memo
 from auditor.readers.text.files import Unreadable
@@ -270,7 +271,10 @@ def _repository_facts(tree: _RepositoryFiles, context: CollectContext) -> Iterat
     automerge = renovate.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
     only_audits = _has_only_audits(repository.root, files, context)
-    mentions, dockerfiles = search_automation(repository.root, files), list_dockerfiles(files)
+    dockerfiles = list_dockerfiles(files)
+    with placeholders.mark_searches("releases"):  # they change no result, so a partial clone can lack these files
+        mentions = search_automation(repository.root, files)
+        borrowed = list_borrowed(repository.root, dockerfiles, tree.folder_links)
     yield (
         repository.name,
         Repository(
@@ -286,7 +290,7 @@ def _repository_facts(tree: _RepositoryFiles, context: CollectContext) -> Iterat
             renovate_merges=automerge,
             build_tools=find_build_tools(files) or UNSET,
             dockerfiles=dockerfiles or UNSET,
-            borrowed=list_borrowed(repository.root, dockerfiles, tree.folder_links) or UNSET,
+            borrowed=borrowed or UNSET,
             without_tools=mentions.without_tools or UNSET,
             deployment_files=mentions.deployment_files or UNSET,
             app_files=list(find_app_files(repository.codeowners_root, context)) or UNSET,

@@ -15,9 +15,9 @@ from msgspec import Struct
 
 from auditor.readers.text.files import PLACEHOLDER, MissingObject, Unreadable, placeholder_id, watch_reading
 
-Search = Literal["sources", "manifests", "unsupported", "reuse", "risk_path", "migration_contract"]
+Search = Literal["releases", "sources", "manifests", "unsupported", "reuse", "risk_path", "migration_contract"]
 """What a file is searched for: sources, Kubernetes objects, products that are not supported, a reason not to reuse
-evidence, or a fact type."""
+evidence, what shows how it is released, or a fact type."""
 _OTHER_TOOLS = re.compile(
     r"(?:^|/)(?:(?:package(?:-lock)?|npm-shrinkwrap|composer|[jt]sconfig(?:\.[\w.-]+)?|\.?devcontainer)\.json"
     r"|(?:pnpm-(?:lock|workspace)|\.pre-commit-config|\.golangci|\.readthedocs|\.rubocop|\.yarnrc)\.ya?ml"
