@@ -40,10 +40,12 @@ def list_objects(text):
 
 @pytest.mark.parametrize(("name", "count"), [("billing", 2), ("fernhill", 3)])
 def test_each_service_ends_with_five_check_marks(name, count, request, tmp_path):
+    """Of the services of `fernhill`, only `api` has migrations."""
     run_auditor(request.getfixturevalue(name).folder, "audit", "--format", f"json={tmp_path / 'report.json'}")
     rows = json.loads((tmp_path / "report.json").read_text())["readiness"]["services"]
     marks = [[cell["mark"] for cell in row["prerequisites"].values()] for row in rows if row.get("images")]
-    assert marks == [["pass"] * 5] * count
+    others = ["pass", "pass", "not_applicable" if name == "fernhill" else "pass", "pass", "pass"]
+    assert marks == [["pass"] * 5] + [others] * (count - 1)
 
 
 @pytest.mark.parametrize("name", ["billing", "fernhill"])
