@@ -169,6 +169,11 @@ def _add_notes(instruction: Instruction, changes: list[GithubSetting], declared:
         notes.append(f"A new ruleset `auditor: {changes[0].name}` keeps the bypass of {join_quoted(kept)}.")
         if others := [each for each in declared if not any(is_declared([each], actor) for actor in kept)]:
             notes.append(f"Its rules stop {join_quoted(others)}, unless you add them to its bypass list.")
+        if always := [each.actor for each in changes[0].kept or () if not each.needs_pull_request]:
+            notes.append(
+                f'The mode of {join_quoted(always)} is "Always", which also allows direct pushes. This mode applies to '
+                "each declared actor if GitHub hides today's bypass list."
+            )
     elif declared and changes[0].rule == "new ruleset":
         notes.append(
             f"The ruleset `auditor: {changes[0].name}` starts without a bypass list, so its rules also stop "

@@ -111,7 +111,9 @@ def test_a_declared_bypass_stays_and_another_one_is_offered(team):
 def test_a_new_ruleset_keeps_a_declared_bypass(team):
     team.pay.protections = [Protection("main", approvals=1)]
     team.configure("scope: {bypass_actors: [role admin, app other]}")
-    assert "keeps the bypass of `role admin`. Its rules stop `app other`" in apply_list(team)
+    words = apply_list(team)
+    assert "keeps the bypass of `role admin`. Its rules stop `app other`" in words
+    assert 'The mode of `role admin` is "Always"' in words
     [ruleset] = team.pay.rulesets
     assert [(each["actor_type"], each["actor_id"]) for each in ruleset.bypass_actors] == [("RepositoryRole", 5)]
 
