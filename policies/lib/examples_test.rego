@@ -46,6 +46,8 @@ test_a_failed_watch_rolls_back_only_a_helm_release if {
 		endswith(data.lib.workflow_rollbacks.watch_step({"name": "d"}, touch, "a"), end)
 	}
 	endswith(data.lib.workflow_rollbacks.watch_step({"name": "d"}, {}, "a"), "status a --timeout 30m")
+	unusual := {"name": "a; b", "namespace": "prod", "tool": "helm"}
+	endswith(data.lib.workflow_rollbacks.watch_step({"name": "d"}, unusual, "a"), "--timeout 30m")
 }
 
 test_a_pattern_of_namespaces_selects_all if {

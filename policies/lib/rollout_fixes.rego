@@ -47,9 +47,10 @@ watch_values(job, touch, name) := {
 _on_failure(touch) := sprintf(` || { helm rollback %v "$(%v)" -n %v; exit 1; }`, [name, last, namespace]) if {
 	touch.tool == "helm"
 	[name, namespace] := [touch.name, touch.namespace]
-	name != ""
-	is_string(namespace)
-	namespace != ""
+	every text in [name, namespace] {
+		is_string(text)
+		regex.match(`^[a-z0-9][a-z0-9.-]*$`, text)
+	}
 	query := `map(select(.status == "superseded")) | last.revision`
 	last := sprintf("helm history %v -n %v -o json | jq '%v'", [name, namespace, query])
 } else := ""
