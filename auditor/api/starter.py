@@ -46,7 +46,10 @@ def create_files(files: Mapping[Path, str]) -> list[Path]:
     missing = [path for path in files if not os.path.lexists(path)]
     for path in files.keys() - set(missing):
         if not _has_content(path, files[path]):
-            hint = "No file was written. To print the starter's files and compare them, add --stdout."
+            hint = (
+                "No file was written. To print the starter's files and compare them, add --stdout. If the starter wrote "
+                "this file, and you have not merged it, delete it, and run the command again."
+            )
             raise UsageError(f"{os.path.relpath(path)}: the file already exists with other content.", hint)
     for path in missing:
         with suppress(OSError):  # `write_file` reports it

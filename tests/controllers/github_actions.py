@@ -129,6 +129,8 @@ class GitHubActions:
                 context |= _prefix(f"steps.{step.get('id')}.outputs", outputs)
                 context[f"steps.{step.get('id')}.outcome"] = "success" if has_passed else "failure"
                 has_failed |= not has_passed
+            else:
+                context[f"steps.{step.get('id')}.outcome"] = "skipped"
         return not has_failed
 
     def _run_step(self, step: dict[str, Any], context: dict[str, str], runner: _Runner) -> tuple[bool, dict[str, str]]:
@@ -228,9 +230,9 @@ def _expand(texts: dict[str, Any], context: dict[str, str]) -> dict[str, str]:
 
 
 def _is_due(step: dict[str, Any], context: dict[str, str], has_failed: bool) -> bool:
-    """Evaluate the `if` of a job or step: `failure()` and comparisons with a text, joined by `&&`."""
+    """Evaluate the `if` of a job or step: `failure()`, `!cancelled()` and comparisons with a text, joined by `&&`."""
     parts = {part.strip() for part in EXPRESSION.sub(r"\1", step.get("if", "")).split("&&")} - {""}
-    comparisons = [re.fullmatch(r"(\S+) ([=!])= '(.*)'", part) for part in parts - {"failure()"}]
+    comparisons = [re.fullmatch(r"(\S+) ([=!])= '(.*)'", part) for part in parts - {"failure()", "!cancelled()"}]
     assert all(comparisons), f"Condition `{step['if']}` is not supported."
     are_true = all((context.get(m[1], "") == m[3]) == (m[2] == "=") for m in comparisons)
-    return ("failure()" in parts) == has_failed and are_true
+    return ("!cancelled()" in parts or ("failure()" in parts) == has_failed) and are_true

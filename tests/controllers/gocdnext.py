@@ -95,7 +95,9 @@ def _replace_plugin(image: str, inputs: dict[str, str]) -> str:
     name = re.split("[@:]", image.partition("gocdnext-plugin-")[2])[0]
     match name:
         case "helm":
-            return shlex.join(["helm", *inputs["command"].split()])
+            words = inputs["command"].split()
+            skipped = {"--atomic", "--wait"} if "--atomic" in words else set()  # only Helm 4 would wait for a Rollout
+            return shlex.join(["helm", *(word for word in words if word not in skipped)])
         case "buildx":
             return "docker buildx build --tag {image}:{tags} {context}".format(**inputs)
         case "cosign":

@@ -134,8 +134,8 @@ def _wrap(text: str, prefix: str = "") -> list[str]:
 def _format_tests(commands: Sequence[str]) -> Iterator[str]:
     if commands:
         text = (
-            "First, test that the cluster has the policy, and that the running Pods pass it. If the test names a Pod, "
-            "release its service first."
+            "First, test that the cluster has the policy, and that the running Pods pass it. If a Pod would be rejected, "
+            "release its service first. If a Pod could not be tested, resolve the error, and run the test again."
         )
         yield from ("", *_wrap(text), "", *(f"    {line}" for command in commands for line in command.split("\n")))
 

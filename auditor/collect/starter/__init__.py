@@ -57,9 +57,15 @@ def _sign(team: Team) -> Step:
 
 
 def _note_other_images(step: Step, team: Team, images: Sequence[Image]) -> None:
-    """Add notes for the images that already have a signature, and for those whose names the files do not show."""
+    """Add notes for the images that already have a signature, that may not run in production, or whose names are hidden."""
     if signed := {each.short_name for each in images if team.is_signed(each) and not team.has_starter(each)}:
         step.note(f"Your pipeline already signs {_list_names(signed)}. Keep these steps while a policy requires them.")
+    assumed = set(team.list_service_images(assumed=True)) - set(team.list_service_images(assumed=False))
+    names = {each.name for each in images}
+    if taken := {each for each in assumed & names if not matches_images(team.evidence.scope.production.images, each)}:
+        step.note(f"Nothing proves that production runs {_list_names(taken)}. To select other images, use `--image`.")
+    if left_out := assumed - names:
+        step.note(f"If production also runs {_list_names(left_out)}, list all your images in `--image`.")
     known = {each.build.image for each in images}
     for push in list_pushes(team.evidence):
         if not push.name and push.build.tags and push.build.image not in known:

@@ -13,7 +13,7 @@ from msgspec import Struct
 from auditor.collect.resolve.releases.running import normalize_name
 from auditor.collect.starter.files import TextFile
 from auditor.collect.starter.images import Image
-from auditor.collect.starter.manifests import retarget
+from auditor.collect.starter.manifests import format_scale, retarget
 from auditor.collect.starter.step import Edit, Step, Unsupported, check_name
 from auditor.collect.starter.team import Runner, Team
 from auditor.collect.starter.templating import format_rollout
@@ -69,7 +69,16 @@ def add_digests(step: Step, team: Team, images: Sequence[Image]) -> None:
             step.edit(*edits, *(team.read(group[0].at).describe(0, text) for text in instructions))
             if edits and len(re.findall(r"\.Values[\w.]*(?:[._]t|T)ag\b", written)) > max(len(edits), len(keys)):
                 step.note(f"Chart `{file.path.parent.name}` also uses the tag elsewhere. A digest does not set it.")
+            if (edits or missing) and file.path.with_name("values.schema.json").exists():
+                step.note("If values.schema.json rejects unknown values, add each new value for a digest as a string.")
             _note_flux(step, group if edits or missing else [])
+
+
+def needs_tag(team: Team, release: Release, key: str) -> bool:
+    """Return whether a chart uses the value with a tag in a place in which no edit puts the digest."""
+    charts = (team.evidence.chart[each] for each in release.rendered_as or () if each in team.evidence.chart)
+    templates = (file for chart in charts for file in _read_templates(team, team.locate(chart.at).parent))
+    return any(re.search(rf"\.Values\.{re.escape(key)}\b", re.sub(_TAG, "", file.text)) for file in templates)
 
 
 def find_digest_keys(team: Team, release: Release, key: str, images: Sequence[Image]) -> dict[str, Image]:
@@ -172,7 +181,7 @@ def stop_deployments(step: Step, team: Team, deployments: Sequence[Runner]) -> N
         else:
             step.edit(file.add(spec, text, [*stopped, "{{- end }}"], 2))
         if deployment.pods.autoscalers or not deployment.pods.replicas:
-            command = f"kubectl scale deployment {deployment.name} -n {deployment.namespace} --replicas=0"
+            command = format_scale(deployment)
             step.note(f"Helm 4 can fail on replicas that an autoscaler has set. Before you deploy, run `{command}`.")
     _note_flux(step, deployments)
 

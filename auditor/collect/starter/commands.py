@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from msgspec import Struct
 
 from auditor.collect.resolve.releases.running import normalize_name
-from auditor.collect.starter.charts import Installation, find_digest_keys
+from auditor.collect.starter.charts import Installation, find_digest_keys, needs_tag
 from auditor.collect.starter.files import TextFile, count_indent
 from auditor.collect.starter.images import Image, list_spellings
 from auditor.collect.starter.step import HEALTH_URL, Edit, Step, check_name
@@ -41,6 +41,8 @@ class TagUse(Struct, frozen=True):
     """The Helm value, such as `image.tag`. "" for a whole reference."""
     digest_key: str = ""
     """The Helm value that replaces it, such as `image.digest`."""
+    keeps_tag: bool = False
+    """Whether the chart still needs the tag beside the digest."""
 
 
 def list_tag_deployments(step: Step, team: Team, images: Sequence[Image]) -> Iterator[TagUse]:
@@ -54,11 +56,13 @@ def list_tag_deployments(step: Step, team: Team, images: Sequence[Image]) -> Ite
         for setting in filter(_is_tag, touch.images or ()):
             if release is not None and setting.form == "tag":
                 keys = find_digest_keys(team, release, setting.key, candidates)
-                found = [TagUse(identity, job, image, setting.at, setting.key, key) for key, image in keys.items()]
+                keeps = needs_tag(team, release, setting.key)
+                found = [TagUse(identity, job, it, setting.at, setting.key, key, keeps) for key, it in keys.items()]
             else:
                 image = _find_deployed_image(setting, candidates)
                 found = [TagUse(identity, job, image, setting.at)] if image else []
-            yield from found
+            present = {each.key for each in touch.images or ()}
+            yield from (use for use in found if not (use.keeps_tag and use.digest_key in present))
             if candidates and not found and not _read_image_name(setting):
                 place = f"{os.path.relpath(team.locate(setting.at))}:{setting.at.line}"
                 step.note(
@@ -91,16 +95,18 @@ def use_digests(team: Team, uses: Sequence[TagUse], digest: Digest) -> Iterator[
         file, number = team.read(same[0].at), same[0].at.line
         line: str | None = file.lines[number - 1]
         for key, values in group_by((use for use in same if use.key), lambda use: use.key).items():
-            line = line and _set_value(line, key, {use.digest_key: digest(use.image.short_name) for use in values})
+            digests = {use.digest_key: digest(use.image.short_name) for use in values}
+            line = line and _set_value(line, key, digests, keeps_tag=values[0].keeps_tag)
         if line and (images := [use.image for use in same if not use.key]):
             line = _set_references(line, images, digest)
         is_script = same[0].at.pointer.endswith("/run")
+        text = "Pass the digest in addition to the tag." if same[0].keeps_tag else "Use the digest instead of the tag."
         if line and (is_script or not _needs_shell(digest(same[0].image.short_name))):
-            yield file.replace(number, number, "Use the digest instead of the tag.", [line])
+            yield file.replace(number, number, text, [line])
         else:
             starts = {f"{use.digest_key}=" if use.key else f"{use.image.name}@": use.image for use in same}
             texts = [start + digest(image.short_name) for start, image in starts.items()]
-            yield file.describe(number, "Use the digest instead of the tag. A script gets it as follows:", texts)
+            yield file.describe(number, f"{text} A script gets it as follows:", texts)
 
 
 def _needs_shell(digest: str) -> bool:
@@ -158,14 +164,15 @@ def _quote(line: str, position: int, digest: str) -> str | None:
     return digest if before.count('"') % 2 else f'"{digest}"'
 
 
-def _set_value(line: str, key: str, digests: dict[str, str]) -> str | None:
+def _set_value(line: str, key: str, digests: dict[str, str], *, keeps_tag: bool) -> str | None:
     """Return a line with Helm values for digests instead of that for the tag, None if it does not show this value."""
     tag = rf"(?:{_EXPRESSION}|[\w.-])+"
     match = re.search(rf"(?<![\w.]){re.escape(key)}=(?:\"{tag}\"|'{tag}'|{tag})", line)
     values = {name: match and _quote(line, match.start(), digest) for name, digest in digests.items()}
     if match is None or None in values.values():
         return None
-    return line[: match.start()] + ",".join(f"{name}={value}" for name, value in values.items()) + line[match.end() :]
+    start = f"{line[: match.end()]}," if keeps_tag else line[: match.start()]
+    return start + ",".join(f"{name}={value}" for name, value in values.items()) + line[match.end() :]
 
 
 def _set_references(line: str, images: Sequence[Image], digest: Digest) -> str | None:

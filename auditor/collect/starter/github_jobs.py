@@ -24,6 +24,8 @@ _CHECKOUT = "- uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 #
 _WATCH_MINUTES = 40
 _COMMIT = "${{ github.sha }}"
 _EXPRESSION = r"\$\{\{[^{}]*\}\}"
+_PER_RUN = r"\$\{\{[^}]*(?:[._](?:ref|sha)\b|\.(?:ref_name|tag_name|run_\w+|head_\w+|after)\b)"
+"""An expression whose value depends on the ref, the commit or the run."""
 
 
 class _JobFile:
@@ -36,8 +38,15 @@ class _JobFile:
         self.node = node or self.file.documents[0]
         self.steps, self.callers = list(self.node.children("steps")), list(_list_callers(team, self.file))
         self.signing_calls = [each for each in self.steps if each.text_at("uses").endswith(SIGNING_ACTION)]
-        has_ref = any(_uses(each, "actions/checkout") and each.get("with", "ref") for each in self.steps)
+        checkouts = (each for each in self.steps if _uses(each, "actions/checkout"))
+        has_ref = any(each.get("with", "ref") for each in (self.node, *checkouts))
         self.temporary_tag = "run-${{ github.run_id }}" if has_ref else _COMMIT  # the ref can be another commit
+
+    def shares_steps(self) -> bool:
+        """Return whether another job has the same steps through an alias."""
+        jobs = (node for root in self.file.documents for _, node in root.pairs("jobs"))
+        lines = [steps.line for node in jobs if (steps := node.get("steps")) and steps.items]
+        return any(lines.count(each.line) > 1 for each in [self.node.get("steps")] if each)
 
     def find_step(self, at: At) -> Node | None:
         """Return the step that contains a location, or the only one that names its script or action."""
@@ -81,6 +90,12 @@ def add_signing(step: Step, team: Team, images: Sequence[Image]) -> None:
         job = _JobFile(team, group[0].job)
         if team.has_starter(group[0]) and not (job.signing_calls and group[0].build.tags):
             continue  # the team has placed the steps by hand
+        if job.shares_steps():
+            text = (
+                f"Job `{job.name}` shares its steps with another job. Give it its own copy, and run this command again."
+            )
+            step.edit(job.file.describe(job.node.line, text))
+            continue
         step.edit(*_allow_signing(job) if job.steps else ())
         for number, same in enumerate(_group_by_step(job, group), 1):
             identity = "push" if number == 1 else f"push-{number}"
@@ -106,11 +121,16 @@ def add_watch(step: Step, team: Team, installation: Installation) -> None:
     inputs = {key: flow_style(value) for key, value in describe_watch(team, installation).items()}
     step.edit(stop_waiting(team.read(at), at))
     text, deployment = "Wait for the rollout, and roll back if it fails.", job.find_step(at)
-    advice = f"{text} Give the job a `concurrency` group, and add this step after the deployment to production:"
-    with step.fall_back_to(job.file.describe(job.node.line, advice, _call(_WATCHING_ACTION, "", inputs))):
+    identity = (deployment.text_at("id") or f"deploy-{job.steps.index(deployment)}") if deployment else "deploy"
+    condition = f"!cancelled() && steps.{identity}.outcome != 'skipped'"  # a failed upgrade also needs the rollback
+    advice = f"{text} Give the job a `concurrency` group. Let the step that deploys production have `id: {identity}`, and add after it:"
+    file, line = (team.read(at), at.line) if job.job.isolated else (job.file, job.node.line)
+    with step.fall_back_to(file.describe(line, advice, _call(_WATCHING_ACTION, condition, inputs))):
         if deployment is None or len(job.callers) > 1 or job.node.get("strategy"):
             raise Unsupported(f"Job `{job.name}` has no step that deploys only this release.")
-        call = _call(job.locate_action(step, _WATCHING_ACTION, deployment), deployment.text_at("if"), inputs)
+        call = _call(job.locate_action(step, _WATCHING_ACTION, deployment), condition, inputs)
+        if not deployment.text_at("id"):
+            step.edit(job.file.set_entry(deployment, "Name the step that deploys.", [f"id: {identity}"]))
         step.edit(job.add_steps(job.steps.index(deployment) + 1, text, call), *_run_one_at_a_time(job))
         if deployment.get("env") is not None or deployment.get("with") is not None:
             step.note(f"If only one step of job `{job.name}` gets the kubeconfig, pass it to the new step too.")
@@ -122,14 +142,19 @@ def add_watch(step: Step, team: Team, installation: Installation) -> None:
 def _run_one_at_a_time(job: _JobFile) -> Iterator[Edit]:
     """Yield the edits after which a release neither overlaps nor cancels the previous one."""
     text = "Let a release wait for the previous one."
-    group = job.node.text_at("concurrency", "group") or job.node.text_at("concurrency")
-    if not group or "${{" in group:  # runs for two commits or tags could have different groups
+    own, group = (
+        job.node.get("concurrency"),
+        job.node.text_at("concurrency", "group") or job.node.text_at("concurrency"),
+    )
+    if not group or re.search(_PER_RUN, group):  # two releases could have different groups
         release = next((each.name for each in job.job.releases or () if each.name), "helm")
         group = re.sub(r"[^\w.-]+", "-", f"release-{release}-{job.job.environment or 'production'}")
-    yield job.file.set_entry(job.node, text, [f"concurrency: {flow_style(group)}"], "runs-on")
-    for file, pointer in [(job.file, ""), *((file, it) for file, node in job.callers for it in ("", node.pointer))]:
-        if (node := file.find(f"{pointer}/concurrency")) and node.text_at("cancel-in-progress") == "true":
-            yield file.set_entry(node, text, ["cancel-in-progress: false"])
+        mapping, key = (own, "group") if own and own.entries else (job.node, "concurrency")
+        yield job.file.set_entry(mapping, text, [f"{key}: {flow_style(group)}"], "runs-on")
+    for file, caller in [(job.file, job.node), *job.callers]:
+        for node in (file.find("/concurrency"), caller.get("concurrency")):
+            if node and node.text_at("cancel-in-progress").lower() not in {"", "false"}:
+                yield file.set_entry(node, text, ["cancel-in-progress: false"])
 
 
 def _list_callers(team: Team, file: TextFile, depth: int = 10) -> Iterator[tuple[TextFile, Node]]:
@@ -175,8 +200,10 @@ def _allow_signing(job: _JobFile) -> Iterator[Edit]:
             yield file.set_entry(node, text, [line], "runs-on" if node is job.node else "uses")
 
 
-def _needs_tags(images: Sequence[Image], uses: Sequence[TagUse]) -> bool:
+def _needs_tags(team: Team, images: Sequence[Image], uses: Sequence[TagUse]) -> bool:
     """Return whether a deployment may depend on a tag such as `latest` that no edit replaces with the digest."""
+    if any(team.written_tags.intersection(f"{image.name}:{tag}" for tag in image.build.tags) for image in images):
+        return True
     if own := [each for each in uses if each.image.name in {image.name for image in images}]:
         return any(each.job.pipeline != each.image.job.pipeline for each in own)
     running = [it for image in images for it in image.job.production_images or () if it.name == image.name]
@@ -186,9 +213,14 @@ def _needs_tags(images: Sequence[Image], uses: Sequence[TagUse]) -> bool:
 def _describe_signing(job: _JobFile, image: Image, identity: str) -> Edit:
     """Return the instruction for an image whose steps the starter cannot place."""
     place, build = f"In job `{job.name}`, add these steps after the push:", job.find_step(image.build.at)
-    if not job.steps:
-        place = f"After job `{job.name}`, add a job with `id-token: write`, a checkout, a login and these steps:"
-    lines = _sign_tag(job, SIGNING_ACTION, "", _list_inputs(image.name, image.short_name, identity, job.temporary_tag))
+    inputs = _list_inputs(image.name, image.short_name, identity, job.temporary_tag)
+    if not job.steps:  # the called workflow can build another commit than the new job checks out
+        inputs["commit"] = "FILL_IN_COMMIT"
+        place = (
+            f"After job `{job.name}`, add a job with `id-token: write`, a checkout, a login and these steps. Set `commit` to "
+            f"the hash of the commit that the called workflow builds, which is `{_COMMIT}` unless it checks out another ref:"
+        )
+    lines = _sign_tag(job, SIGNING_ACTION, "", inputs)
     return job.file.describe((build or job.node).line, f"Push it as `{image.name}:{job.temporary_tag}`. {place}", lines)
 
 
@@ -216,7 +248,7 @@ def _sign_build(step: Step, job: _JobFile, images: Sequence[Image], identity: st
         raise Unsupported(f"One step pushes and deploys `{images[0].name}`.", "Split it into two steps.")
     (name, short_name), action = _find_written_name(job, images, build), job.locate_action(step, SIGNING_ACTION, build)
     temporary, inputs = f"{name}:{job.temporary_tag}", build.get("with")
-    keeps_tags, done = _needs_tags(images, uses), job.team.has_starter(images[0])
+    keeps_tags, done = _needs_tags(job.team, images, uses), job.team.has_starter(images[0])
     if _uses(build, "docker/build-push-action") and inputs is not None:
         pushed = {each.image for each in job.job.builds or () if job.find_step(each.at) is build}
         if len(pushed) > 1 and not first.matrix:  # the step also pushes to a mirror

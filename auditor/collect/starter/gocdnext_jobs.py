@@ -128,18 +128,33 @@ def add_watch(step: Step, team: Team, installation: Installation) -> None:
             f"The starter needs one secret with the kubeconfig of production. Job `{job.name}` has another login."
         )
     arguments = describe_watch(team, installation)
-    keys = [
-        f"image: {_find_tools_image(team)}",
-        f"secrets: [{secret}]",
-        *_format_script(f"sh {_WATCH} {shlex.join(arguments.values())}"),
-    ]
+    command = f"sh {_WATCH} {shlex.join(arguments.values())}"
+    keys = [f"image: {_find_tools_image(team)}", f"secrets: [{secret}]", *_format_script(command)]
     text = "Wait for the rollout, and roll back if it fails."
     step.edit(
-        stop_waiting(job.file, installation.touch.at),
+        *_undo_failed_upgrade(job, installation, command),
         job.add_job(f"watch-{arguments['release']}", text, job.stage, [job.name], keys),
     )
     text = "Let a release wait for the previous one."
     step.edit(job.file.set_entry(job.file.documents[0], text, ["concurrency: serial"], "stages"))
+
+
+def _undo_failed_upgrade(job: _JobFile, installation: Installation, watch: str) -> Iterator[Edit | None]:
+    """Yield the edits after which the job that runs Helm rolls back. If it fails, gocdnext runs no later job."""
+    text, at, inputs = "Roll back if the upgrade fails.", installation.touch.at, job.node.get("with")
+    if inputs is None or "gocdnext-plugin-helm" not in job.node.text_at("uses"):
+        yield stop_waiting(job.file, at)
+        advice = f"{text} Run Helm in a script with the image of the new job, and end its command with:"
+        yield job.file.describe(at.line, advice, [f"|| {{ {watch}; exit 1; }}"])
+    elif "--atomic" not in inputs.text_at("command"):  # the plugin has Helm 3, which does not wait for a Rollout
+        first, last = job.file.locate_key(inputs, "command") or (1, 0)
+        verb = r"(?<![^\s\"'])(?:upgrade|install)(?!\S)"
+        if number := next((it for it in range(first, last + 1) if re.search(verb, job.file.lines[it - 1])), 0):
+            yield job.file.replace(
+                number, number, text, [re.sub(verb, r"\g<0> --atomic", job.file.lines[number - 1], count=1)]
+            )
+        else:
+            yield job.file.describe(at.line, f"{text} Add `--atomic` to the command.")
 
 
 def _find_tools_image(team: Team) -> str:

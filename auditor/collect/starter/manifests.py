@@ -4,8 +4,9 @@ from collections import Counter
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
+from auditor.analysis.scope.declared import on_production
 from auditor.collect.starter.files import TextFile, count_indent
-from auditor.collect.starter.step import Edit, Step, Unsupported, check_name
+from auditor.collect.starter.step import Edit, Step, Unsupported, check_name, format_apply
 from auditor.collect.starter.team import Runner, Team
 from auditor.collect.starter.templating import format_rollout
 from auditor.model.facts.kubernetes import Autoscaler
@@ -47,6 +48,7 @@ def add_rollouts(step: Step, team: Team, deployments: Sequence[Runner]) -> None:
         step.files[folder / _NAMES[0]] = "\n".join([*lines, "patches:", *patches] if patches else lines) + "\n"
         file, root = _read_overlay(team, overlay)
         step.edit(file.add_items(root, "components", "Add the Rollouts.", [_ROLLOUTS], "resources"))
+    step.edit(*(edit for each in deployments for edit in _wait_for_rollout(team, each)))
 
 
 def stop_deployments(step: Step, team: Team, deployments: Sequence[Runner]) -> None:
@@ -57,6 +59,10 @@ def stop_deployments(step: Step, team: Team, deployments: Sequence[Runner]) -> N
                 file = team.read(each.at)
                 if spec := file.find("/spec", each.at.line):
                     step.edit(file.set_entry(spec, "Let only the Rollout run Pods.", ["replicas: 0"]))
+                if not _is_applied(team, each):
+                    step.note(
+                        f"No job was found that applies your manifests. After the merge, run `{format_scale(each)}`."
+                    )
             continue
         comment = "# The Rollouts run the Pods. Each Deployment remains only as the template of its Rollout."
         patches = (_format_patch("Deployment", each.name, {"/spec/replicas": "0"}) for each in group)
@@ -149,12 +155,38 @@ def _format_manifest(team: Team, deployment: Runner) -> str:
 
 
 def _add_plain_rollout(step: Step, team: Team, deployment: Runner, name: str) -> None:
-    step.files[team.locate(deployment.at).with_name(name)] = _format_manifest(team, deployment)
+    path = team.locate(deployment.at).with_name(name)
+    step.files[path] = _format_manifest(team, deployment)
     for scaler in deployment.pods.autoscalers:
         lines = [f"{key}: {value}" for key, value in _ROLLOUT_TARGET.items()]
         step.edit(retarget(team.read(scaler.at), scaler.at.line, lines))
+    if not _is_applied(team, deployment):
+        step.note(f"No job was found that applies your manifests. Apply the Rollout: {format_apply(path)}.")
     if deployment.delivery is None:
         step.note("If your pipeline or auditor.yaml names single manifests instead of their folder, add the new files.")
+
+
+def _is_applied(team: Team, deployment: Runner) -> bool:
+    """Return whether a delivery or a job is known to apply manifests to production."""
+    return bool(deployment.delivery) or any(
+        it.manifests for *_, it, is_production in team.list_deploys() if is_production
+    )
+
+
+def format_scale(deployment: Runner) -> str:
+    """Return the command that removes the Pods of a Deployment. Raises Unsupported."""
+    name, namespace = check_name(deployment.name, "Deployment"), check_name(deployment.namespace, "namespace")
+    return f"kubectl scale deployment {name} -n {namespace} --replicas=0"
+
+
+def _wait_for_rollout(team: Team, deployment: Runner) -> Iterator[Edit]:
+    """Yield an instruction for each command that waits for a Deployment. Without Pods, it would pass at once."""
+    for touch in (touch for job in team.evidence.job.values() for touch in job.touches or ()):
+        is_same = deployment.name in (touch.workloads or ()) and on_production(touch, team.evidence.scope)
+        if is_same and touch.waits == "deployment":
+            command = f"kubectl argo rollouts status {deployment.name} -n {deployment.namespace} --timeout 36m"
+            text = "After step 3, the Deployment is ready at once. Install kubectl's plugin for Argo Rollouts, and wait with:"
+            yield team.read(touch.at).describe(touch.at.line, text, [command])
 
 
 def _patch_autoscaler(scaler: Autoscaler) -> list[str]:

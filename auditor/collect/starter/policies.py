@@ -1,5 +1,6 @@
 """Write the admission policies of the starter, and the delivery that applies them."""
 
+import os
 import posixpath
 import re
 import shlex
@@ -11,7 +12,7 @@ from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collect.starter.images import list_spellings
 from auditor.collect.starter.manifests import add_resources, find_kustomization
 from auditor.collect.starter.signers import ISSUER, Signer
-from auditor.collect.starter.step import Step, check_name
+from auditor.collect.starter.step import Step, check_name, format_apply
 from auditor.collect.starter.team import Runner, Team
 from auditor.collect.starter.templating import fill
 from auditor.errors import UsageError
@@ -23,6 +24,7 @@ from auditor.words import join_quoted
 
 _FOLDERS = ("cluster", "admission-policies")
 """The second name applies if a new delivery for the first one would also apply other files."""
+_NAMESPACE = r"[a-z0-9][a-z0-9-]*"
 _BUILDER_ID = "extractPayload(image, attestations.provenance).predicate.runDetails.builder.id"
 
 
@@ -37,17 +39,21 @@ def add_warning_policies(step: Step, team: Team, signers: Sequence[Signer]) -> d
     folders = {}
     for signer in signers:
         runners = team.list_runners(signer.images)
-        if runners:
-            folder = _prepare_folder(step, team, runners[0], signer.name)
-            namespaces = _list_namespaces(team, (each.namespace for each in runners))
-        else:
-            folder, namespaces = team.find_folder(signer.repository) / _FOLDERS[0], _guess_namespaces(team)
+        used, name = [each.namespace for each in runners], f"{signer.name}-images.yaml"
+        is_known = used and all(re.fullmatch(_NAMESPACE, each) for each in used)
+        namespaces = _list_namespaces(team, used) if is_known else _guess_namespaces(team, used)
+        if not is_known:
             step.note(
-                f"No manifest for production was found that runs {join_quoted(signer.images)}. Check that its policy has "
-                f"your namespaces ({', '.join(namespaces)}). Then move `{folder.name}/` to your manifests, or apply it."
+                f"Your files do not show each production namespace of {join_quoted(signer.images)}. Check that its policy "
+                f"has your namespaces ({', '.join(namespaces)})."
             )
-        folders[signer] = folder
-        _add_policy(step, team, folder / f"{signer.name}-images.yaml", _format_policy(signer, namespaces))
+        if runners:
+            path = _prepare_folder(step, team, runners[0], signer.name) / name
+        else:
+            path = team.find_folder(signer.repository) / _FOLDERS[0] / name
+            step.note(f"Move `{os.path.relpath(path)}` to your manifests, or apply it: {format_apply(path)}.")
+        folders[signer] = path.parent
+        _add_policy(step, team, path, _format_policy(signer, namespaces))
     step.note(
         "The policy needs Kyverno 1.19. Even while it only warns, Kyverno adds digests to the images of new Pods."
     )
@@ -93,7 +99,8 @@ def enforce(step: Step, team: Team) -> None:
             "Flagger needs Deployments with Pods. For its ban, run `auditor explain rollouts.deployments_forbidden`."
         )
     else:
-        _add_ban(step, team, team.locate(next(iter(policies.values())).at).parent)
+        edited = [team.locate(policy.at) for identity, policy in policies.items() if identity in warning]
+        _add_ban(step, team, team.locate(next(iter(policies.values())).at).with_name("rollouts-only.yaml"), edited)
 
 
 def _has_kyverno(team: Team) -> bool:
@@ -103,14 +110,15 @@ def _has_kyverno(team: Team) -> bool:
 def _list_namespaces(team: Team, used: Iterable[str]) -> list[str]:
     """Return the used namespaces, and the other production namespaces that are no pattern."""
     declared = (name for name in team.evidence.scope.production.namespaces if not any(sign in name for sign in "*?["))
-    return sorted(check_name(name, "namespace") for name in {*declared, *used})
+    hint = "Correct it in `scope.production.namespaces` of auditor.yaml, or in the file that sets it."
+    return sorted(check_name(name, "namespace", hint) for name in {*declared, *used})
 
 
-def _guess_namespaces(team: Team) -> list[str]:
+def _guess_namespaces(team: Team, used: Sequence[str]) -> list[str]:
     """Return the declared namespaces, and those of deployments and manifests that name no other environment."""
-    names = {touch.namespace or "" for _, _, touch, _ in team.list_deploys()}
+    names = {*used, *(touch.namespace or "" for _, _, touch, _ in team.list_deploys())}
     names |= {each.namespace for each in team.evidence.workload.values() if each.rolled_out}
-    plain = (name for name in names if re.fullmatch(r"[a-z0-9][a-z0-9-]*", name) and not names_other_environment(name))
+    plain = (name for name in names if re.fullmatch(_NAMESPACE, name) and not names_other_environment(name))
     return _list_namespaces(team, plain) or ["default"]
 
 
@@ -154,8 +162,8 @@ def _add_policy(step: Step, team: Team, path: Path, text: str) -> None:
     add_resources(step, team, path)
 
 
-def _add_ban(step: Step, team: Team, folder: Path) -> None:
-    """Add a ban for each production namespace that has none."""
+def _add_ban(step: Step, team: Team, path: Path, edited: Sequence[Path]) -> None:
+    """Add a ban for each production namespace that has none. `edited`: the other policies that this step changes."""
     refusals = [each for each in team.evidence.workload_refusal.values() if each.origin == "file"]
     protected = {each.namespace for each in refusals if each.escapes == []}
     prefixes = {each.namespace: each.own_images for each in refusals if each.own_images}
@@ -170,12 +178,12 @@ def _add_ban(step: Step, team: Team, folder: Path) -> None:
                 fill("rollouts-only.yaml", NAME=f"rollouts-only-{namespace}", SELECTOR=selector, IMAGE_TEST=test)
             )
     if bans:
-        _add_policy(step, team, folder / "rollouts-only.yaml", "---\n".join(bans))
+        _add_policy(step, team, path, "---\n".join(bans))
         step.note("The ban also applies to other teams' Deployments of your organization's images in these namespaces.")
         if any(each.delivery for each in team.runners):
             step.note("If this release fails, revert this step too. The ban rejects the previous Deployments.")
         else:  # before this, the ban would reject the rollback to Deployments with Pods
-            step.note(f"Apply the policies only after this release has succeeded: `kubectl apply -f {folder.name}/`.")
+            step.note(f"Apply the policies only after this release has succeeded: {format_apply(*edited, path)}.")
 
 
 def _prepare_folder(step: Step, team: Team, runner: Runner, name: str) -> Path:
@@ -184,8 +192,9 @@ def _prepare_folder(step: Step, team: Team, runner: Runner, name: str) -> Path:
     if delivery is not None and delivery.kind == "HelmRelease":  # the Kustomization that applies it is the model
         delivery = next((team.evidence.delivery[each] for each in delivery.applied_by), None)
     if delivery is None:
-        step.note(f"Apply the policy: `kubectl apply -f {_FOLDERS[0]}/`.")
-        return team.find_clone(team.locate(runner.at)) / _FOLDERS[0]
+        folder = team.find_clone(team.locate(runner.at)) / _FOLDERS[0]
+        step.note(f"Apply the policy: {format_apply(folder / f'{name}-images.yaml')}.")
+        return folder
     folder = team.find_source(delivery) / _FOLDERS[0]
     if _is_applied(step, team, folder):
         return folder
@@ -217,9 +226,7 @@ def _add_delivery(step: Step, team: Team, model: Delivery, name: str, folder: Pa
     step.files[path] = text
     add_resources(step, team, path)
     if not is_flux and not (model.applied_by and place == file.path.parent) and not find_kustomization(place):
-        step.note(
-            f"Unless an Application applies its folder, apply the new Application: `kubectl apply -f {path.relative_to(team.root)}`."
-        )
+        step.note(f"Unless an Application applies its folder, apply the new Application: {format_apply(path)}.")
 
 
 def _format_flux(model: Node, name: str, folder: Path) -> str:

@@ -113,7 +113,10 @@ def _list_workflows(step: Step, team: Team, image: Image, at: At) -> Iterator[st
         hint = "Add the remote: `git remote add origin https://github.com/OWNER/NAME`."
         raise UsageError(f"The signer of `{image.name}` is unknown, because its repository has no remote.", hint)
     if not repository.remote.startswith("github.com/"):
-        raise Unsupported("The starter signs without a key, which the public Sigstore supports only for github.com.")
+        reason = "The starter signs without a key, which the public Sigstore supports only for github.com."
+        raise Unsupported(
+            reason, "For a repository there, run `git remote set-url origin https://github.com/OWNER/NAME`."
+        )
     workflow = f"https://{repository.remote}/.github/workflows/{team.locate(at).name}"
     starts = [each for each in team.evidence.pipeline[image.job.pipeline].starts or () if each.cause != "pull_request"]
     # Anyone with write access can start a manual run for their own branch, so only the default branch is trusted.
@@ -122,7 +125,10 @@ def _list_workflows(step: Step, team: Team, image: Image, at: At) -> Iterator[st
         step.note("The policy ignores branch filters that begin with a pattern, because it would trust every branch.")
     for ref in refs - {"refs/heads/*"} or {f"refs/heads/{repository.default_branch or 'main'}"}:
         if not re.fullmatch(r"[\w./:@-]+\*?", subject := f"{workflow}@{ref}", re.ASCII):
-            raise Unsupported(f"The starter cannot write the signer `{subject}`, because it has special characters.")
+            hint = "Rename the workflow with `git mv`, or change its filter under `on`."
+            raise Unsupported(
+                f"The starter cannot write the signer `{subject}`, because it has special characters.", hint
+            )
         yield subject
 
 

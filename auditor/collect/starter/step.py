@@ -1,6 +1,8 @@
 """What a step of the starter consists of, and what it asks for."""
 
+import os
 import re
+import shlex
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -47,7 +49,7 @@ class Step(Struct, kw_only=True):
     number: int
     title: str
     tests: list[str] = []
-    """Commands that must print no warning before the team makes the step."""
+    """Commands that must name no Pod before the team makes the step."""
     files: dict[Path, str] = {}
     """Absolute path -> content."""
     edits: list[Edit] = []
@@ -149,8 +151,14 @@ BUILDER = Value(
 )
 
 
-def check_name(name: str, what: str) -> str:
+def format_apply(*paths: Path) -> str:
+    """Return the command that applies only these files, for a note."""
+    options = (f"-f {shlex.quote(os.path.relpath(path))}" for path in dict.fromkeys(paths))
+    return f"`kubectl apply {' '.join(options)}`"
+
+
+def check_name(name: str, what: str, hint: str = "") -> str:
     """Return a name from an audited file. Raises Unsupported if YAML, a shell, CEL or Helm could read it as code."""
     if not re.fullmatch(r"\w[\w./:-]*", name, re.ASCII) or ".." in name:
-        raise Unsupported(f"The starter cannot write the {what} `{clip(name)}`, because it is not a plain name.")
+        raise Unsupported(f"The starter cannot write the {what} `{clip(name)}`, because it is not a plain name.", hint)
     return name

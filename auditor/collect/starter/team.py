@@ -25,6 +25,7 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.ids import local_name, remove_label, resource_id
 from auditor.model.place import At
 from auditor.model.report import Report
+from auditor.readers.text.images import split
 from auditor.words import join_quoted
 
 GITHUB = "GitHub Actions"
@@ -96,25 +97,37 @@ class Team:
                 if touch.verb == "deploy":
                     yield identity, job, touch, bool(on_production(touch, self.evidence.scope))
 
-    @cached_property
-    def _service_images(self) -> list[str]:
-        """The images in the rows of the services, without names that contain a variable."""
+    def list_service_images(self, *, assumed: bool) -> list[str]:
+        """Return the images of the services that are assumed to run in production, or else those of the other services."""
         readiness = self._evaluate().readiness
-        names = (name for row in (readiness.services if readiness else ()) for name in row.images or ())
-        return sorted(set(map(normalize_name, names)) - {""})
+        rows = (row for row in (readiness.services if readiness else ()) if bool(row.assumed) == assumed)
+        return sorted({normalize_name(name) for row in rows for name in row.images or ()} - {""})
+
+    @cached_property
+    def written_tags(self) -> set[str]:
+        """The images that manifests name by a tag, as `NAME:TAG`."""
+        workloads = (each for each in self.evidence.workload.values() if each.origin == "file")
+        parts = (split(container.image) for each in workloads for container in each.containers)
+        return {f"{normalize_name(name)}:{tag or 'latest'}" for name, tag, digest in parts if not digest}
 
     @cached_property
     def images(self) -> list[Image]:
         """The images of the services that a job is known to push. Without any, all images that jobs build."""
         declared = set(map(normalize_name, self.evidence.scope.production.images)) - {""}
         built = sorted({each.name for each in list_pushes(self.evidence) if each.name and each.build.tags})
-        known = (self._service_images, sorted(declared), built)
+        known = (
+            self.list_service_images(assumed=False),
+            sorted(declared),
+            self.list_service_images(assumed=True),
+            built,
+        )
         return next((found for names in known if (found := match_pushes(self.evidence, names))), [])
 
     def list_images_to_sign(self) -> list[Image]:
         """Return the images of step 1, or none if an option is missing. Raises UsageError."""
         names = sorted({each.name for each in self.images})
-        value = IMAGE._replace(default=",".join(names or self._service_images))
+        suggested = names or self.list_service_images(assumed=False) or self.list_service_images(assumed=True)
+        value = IMAGE._replace(default=",".join(suggested))
         if hidden := sorted({each.build.image for each in list_pushes(self.evidence) if not each.name}):
             # The rows can show only a placeholder for such a name.
             value = IMAGE._replace(default=",".join(names), description=f"the real names of {join_quoted(hidden)}")
@@ -131,7 +144,8 @@ class Team:
     def _ask_for_job(self, name: str) -> list[Image]:
         """Return an image that no job is known to push, with the job from the option, or the only one that may push."""
         if not self.evidence.job:
-            raise Unsupported("No job of GitHub Actions or gocdnext was found.", _ALL_CLONES)
+            hint = f"{_ALL_CLONES} Then `auditor init --stdout` shows the pipelines that are read, under `sources`."
+            raise Unsupported("No job of GitHub Actions or gocdnext was found.", hint)
         jobs = [Image(name, identity, job, mark_push(name, job)) for identity, job in self.evidence.job.items()]
         labels = {_label(each) for each in select_releases(self.evidence, [it for it in jobs if _may_push(it.job)])}
         value = BUILD_JOB._replace(example=min(labels, default=BUILD_JOB.example))

@@ -29,7 +29,7 @@ STEP_TEXTS = {
     ),
     3: (
         "Enforce the policies: run `auditor init --starter 3`, and make the edits that it lists. Merge them only after "
-        "its test prints no warning."
+        "its test names no Pod."
     ),
 }
 

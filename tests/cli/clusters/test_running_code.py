@@ -203,7 +203,7 @@ def test_the_provenance_of_the_starter_names_the_commit_that_was_checked_out(aud
         "GITHUB_WORKFLOW_REF": workflow,
     }
     template = resources.files("auditor.collect.starter").joinpath("templates/sign-and-attest.yml.in").read_text()
-    command = re.search(r"jq -n .*?> provenance\.json", template, re.DOTALL)[0]
+    command = re.search(r"commit=\$.*?> provenance\.json", template, re.DOTALL)[0]
     subprocess.run(["bash", "-ec", command], cwd=company.origin, env=variables, check=True)
     git(company.origin, "checkout", "-q", "main")
     company.change_scope(lambda scope: scope.update(builders=[f"https://github.com/{workflow}"]))

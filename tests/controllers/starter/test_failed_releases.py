@@ -18,7 +18,7 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: migrate
-  annotations: {helm.sh/hook: pre-upgrade}
+  annotations: {helm.sh/hook: post-upgrade}
 spec:
   backoffLimit: 0
   template:
@@ -28,6 +28,7 @@ spec:
         - name: migrate
           image: "{{ .Values.image.repository }}:{{ .Values.image.tag }}"
 """
+READ_IMAGE = "kubectl get deployment web -n production -o jsonpath={..image}"
 WARNING = """\
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
@@ -101,7 +102,8 @@ def test_each_failed_release_returns_to_the_last_one_that_worked(tmp_path_factor
         assert release(working)
         cluster.kubelet.failing_migration = unmigrated.image
         assert not release(unmigrated)
-        assert "pre-upgrade hooks failed" in team.shell.steps[-1].output
+        assert any("post-upgrade hooks failed" in step.output for step in team.shell.steps)
+        assert team.run(READ_IMAGE).output == working.image
 
         cluster.kubelet.faulty_images |= {canceled.image, faulty.image}
         plugin = team.shell.folder / "bin/kubectl-argo-rollouts"
@@ -112,8 +114,7 @@ def test_each_failed_release_returns_to_the_last_one_that_worked(tmp_path_factor
 
         assert not release(faulty)
         assert "RolloutAborted" in team.shell.steps[-1].output
-        template = team.run("kubectl get deployment web -n production -o jsonpath={..image}").output
-        assert template == working.image
+        assert team.run(READ_IMAGE).output == working.image
         wait_until("only the working release runs", lambda: count_running(cluster) == {working.image: 4})
 
         cluster.apply(yaml.safe_load_all(WARNING))

@@ -67,8 +67,17 @@ def test_the_last_step_is_refused_while_an_autoscaler_scales_the_deployment(bill
     """The Rollout would have one Pod."""
     billing.follow(1, *teams.SIGNING)
     billing.follow(2, *WATCHING)
+    assert load(billing, PRODUCTION)["jobs"]["deploy-ledger"]["with"]["command"].startswith("upgrade --atomic ")
     git(billing.folder, "checkout", "charts/ledger/templates/hpa.yaml")
     assert "autoscaling of ledger" in refuse(billing, 3)
+
+
+def test_a_script_that_runs_helm_must_roll_back_in_its_own_job(billing):
+    command = "helm upgrade ledger charts/ledger -n prod -f charts/ledger/values-prod.yaml --atomic"
+    script = f'    image: alpine/helm\n    script:\n      - printf %s "$PROD_KUBECONFIG" > ~/.kube/config\n      - {command}\n'
+    billing.replace(PRODUCTION, r"    uses: .*\n(?:.*\n){3} +upgrade --install ledger.*\n(?: .*\n)+", script)
+    output, _ = follow_step(billing.folder, 2, *WATCHING, "--tools-image", teams.TOOLS)
+    assert "|| { sh ci/watch-rollout.sh ledger prod ledger https://ledger.example/; exit 1; }" in output
 
 
 def test_additions_after_one_line_keep_the_configuration_valid(fernhill):

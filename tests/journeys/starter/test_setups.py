@@ -10,6 +10,7 @@ import yaml
 
 from auditor.api import starter
 from tests import real
+from tests.helpers.repositories import git
 from tests.journeys.starter import teams
 from tests.journeys.starter.following import follow_step, run_auditor
 
@@ -18,6 +19,14 @@ ACTION = ".github/actions/sign-and-attest/action.yml"
 IMAGE, COMMIT = "ghcr.io/quillon/web", "${{ github.sha }}"
 BUILD = r"      - uses: docker/build-push-action.*\n(?:        .*\n)+"
 SUBJECT = "https://github.com/quillon/web/.github/workflows/{}@refs/heads/main"
+CRON_JOB = f"""\
+apiVersion: batch/v1
+kind: CronJob
+metadata: {{name: report, namespace: production}}
+spec:
+  schedule: "@daily"
+  jobTemplate: {{spec: {{template: {{spec: {{containers: [{{name: report, image: "{IMAGE}:latest"}}]}}}}}}}}
+"""
 WATCHING = (*teams.METRICS, "--health-url=https://web.example.com")
 
 
@@ -111,7 +120,7 @@ def test_a_workflow_of_another_repository_gets_a_job_after_it(team):
     )
     output, instructions = follow_step(team.folder, 1)
     assert any("After job `build`, add a job" in each for each in instructions)
-    assert (f"image: {IMAGE}" in output, list_names(team)) == (True, [IMAGE])
+    assert (f"image: {IMAGE}" in output, "commit: FILL_IN_COMMIT" in output, list_names(team)) == (True, True, [IMAGE])
 
 
 def test_a_push_in_a_script_is_signed_after_the_step_that_runs_it(team):
@@ -219,11 +228,78 @@ def test_the_same_command_finishes_after_an_interruption(team, monkeypatch):
 
 def test_a_template_that_is_also_yaml_reaches_step_3_and_releases_do_not_overlap(team):
     team.replace(WORKFLOW, "jobs:", "concurrency:\n  group: ${{ github.ref }}\n  cancel-in-progress: true\njobs:")
+    team.write("cluster/other.yaml", "apiVersion: v1\nkind: Namespace\nmetadata: {name: other}\n")
     team.follow(1)
+    assert f"`kubectl apply -f {POLICY}`" in team.outputs[1]
     team.follow(2, *WATCHING)
     workflow = load(team, WORKFLOW)
     assert workflow["concurrency"]["cancel-in-progress"] is False
     assert workflow["jobs"]["deploy"]["concurrency"] == "release-web-production"
+    *_, upgrade, watch = workflow["jobs"]["deploy"]["steps"]
+    assert watch["if"] == f"!cancelled() && steps.{upgrade['id']}.outcome != 'skipped'"
     team.follow(3)
+    assert f"`kubectl apply -f {POLICY} -f cluster/rollouts-only.yaml`" in team.outputs[3]
     assert "replicas: 0" in (team.folder / CHART).read_text()
     lint(team)
+
+
+@pytest.mark.parametrize(
+    ("group", "expected"), [("${{ github.ref_name }}", "release-web-production"), ("${{ vars.CLUSTER }}",) * 2]
+)
+def test_only_a_group_that_differs_between_releases_is_replaced(team, group, expected):
+    keys = f"      group: {group}\n      queue: max\n      cancel-in-progress: ${{{{ vars.CANCEL }}}}\n"
+    team.replace(WORKFLOW, "    environment: production\n", rf"\g<0>    concurrency:\n{keys}")
+    team.follow(2, *WATCHING)
+    concurrency = load(team, WORKFLOW)["jobs"]["deploy"]["concurrency"]
+    assert concurrency == {"group": expected, "queue": "max", "cancel-in-progress": False}
+
+
+def test_a_tag_that_another_workload_runs_stays(team):
+    team.replace(WORKFLOW, "tags: .*", rf"\g<0>,{IMAGE}:latest")
+    team.write("k8s/report.yaml", CRON_JOB)
+    team.follow(1)
+    assert f"{IMAGE}:latest" in (team.folder / WORKFLOW).read_text()
+
+
+def test_a_chart_that_also_uses_the_tag_elsewhere_keeps_it(team):
+    team.replace(CHART, r"\Z", '          env: [{name: VERSION, value: "{{ .Values.image.tag }}"}]\n')
+    team.write("chart/values.schema.json", "{}")
+    team.follow(1)
+    assert f"--set image.tag={COMMIT},image.digest=" in (team.folder / WORKFLOW).read_text()
+    assert "values.schema.json" in team.outputs[1]
+    assert "Edit " not in run_auditor(team.folder, "init", "--starter", "1")
+
+
+def test_steps_that_jobs_share_get_no_edits(team):
+    team.replace(WORKFLOW, r"(packages: write\n    steps:)", r"\1 &steps")
+    team.replace(WORKFLOW, r"\Z", "  other:\n    runs-on: ubuntu-latest\n    steps: *steps\n")
+    output, instructions = follow_step(team.folder, 1)
+    assert ("shares its steps" in instructions[0], "artifact:" in output) == (True, False)
+
+
+def test_a_pipeline_that_only_sets_the_image_must_apply_and_wait_for_the_rollout(team):
+    manifest = re.sub(r'"\{\{.*"', f"{IMAGE}:1", (team.folder / CHART).read_text())
+    shutil.rmtree(team.folder / "chart")
+    team.write("k8s/my web/web.yaml", manifest.replace("\n  name: web", "\n  name: web\n  namespace: production"))
+    commands = (f"set image deployment/web web={IMAGE}:{COMMIT}", "rollout status deployment/web")
+    team.replace(
+        WORKFLOW, r"      - run: helm .*\n", "".join(f"      - run: kubectl -n production {it}\n" for it in commands)
+    )
+    output, _ = follow_step(team.folder, 2, *teams.METRICS)
+    assert "kubectl argo rollouts status web -n production" in output
+    assert "`kubectl apply -f 'k8s/my web/web-rollout.yaml'`" in output
+
+
+def test_an_image_that_is_only_assumed_to_run_in_production_gets_a_note(team):
+    assert "Nothing proves" not in run_auditor(team.folder, "init", "--starter", "1", "--stdout")
+    shutil.rmtree(team.folder / "chart")
+    team.replace(WORKFLOW, r"(?s)  deploy:.*", "")
+    output = run_auditor(team.folder, "init", "--starter", "1")
+    assert f"Nothing proves that production runs {IMAGE}. To select other images, use `--image`." in output
+    assert f"Move `{POLICY}` to your manifests" in output
+
+
+def test_a_remote_on_another_server_is_refused_with_a_command(team):
+    git(team.folder, "remote", "set-url", "origin", "https://git.example.com/quillon/web")
+    output = run_auditor(team.folder, "init", "--starter", "1")
+    assert (output.code, "`git remote set-url origin " in output) == (2, True)
