@@ -45,8 +45,8 @@ class _JobFile:
     def shares_steps(self) -> bool:
         """Return whether another job has the same steps through an alias."""
         jobs = (node for root in self.file.documents for _, node in root.pairs("jobs"))
-        lines = [steps.line for node in jobs if (steps := node.get("steps")) and steps.items]
-        return any(lines.count(each.line) > 1 for each in [self.node.get("steps")] if each)
+        first_lines = [step.line for node in jobs for step in list(node.children("steps"))[:1]]
+        return bool(self.steps) and first_lines.count(self.steps[0].line) > 1
 
     def find_step(self, at: At) -> Node | None:
         """Return the step that contains a location, or the only one that names its script or action."""
@@ -123,7 +123,10 @@ def add_watch(step: Step, team: Team, installation: Installation) -> None:
     text, deployment = "Wait for the rollout, and roll back if it fails.", job.find_step(at)
     identity = (deployment.text_at("id") or f"deploy-{job.steps.index(deployment)}") if deployment else "deploy"
     condition = f"!cancelled() && steps.{identity}.outcome != 'skipped'"  # a failed upgrade also needs the rollback
-    advice = f"{text} Give the job a `concurrency` group. Let the step that deploys production have `id: {identity}`, and add after it:"
+    advice = (
+        f"{text} Give the job a `concurrency` group, and the step that deploys `id: {identity}`. After it, add this "
+        "step. If the job also deploys other releases or environments, exclude them in `if`:"
+    )
     file, line = (team.read(at), at.line) if job.job.isolated else (job.file, job.node.line)
     with step.fall_back_to(file.describe(line, advice, _call(_WATCHING_ACTION, condition, inputs))):
         if deployment is None or len(job.callers) > 1 or job.node.get("strategy"):
@@ -142,10 +145,8 @@ def add_watch(step: Step, team: Team, installation: Installation) -> None:
 def _run_one_at_a_time(job: _JobFile) -> Iterator[Edit]:
     """Yield the edits after which a release neither overlaps nor cancels the previous one."""
     text = "Let a release wait for the previous one."
-    own, group = (
-        job.node.get("concurrency"),
-        job.node.text_at("concurrency", "group") or job.node.text_at("concurrency"),
-    )
+    own = job.node.get("concurrency")
+    group = job.node.text_at("concurrency", "group") or job.node.text_at("concurrency")
     if not group or re.search(_PER_RUN, group):  # two releases could have different groups
         release = next((each.name for each in job.job.releases or () if each.name), "helm")
         group = re.sub(r"[^\w.-]+", "-", f"release-{release}-{job.job.environment or 'production'}")

@@ -254,6 +254,12 @@ def test_only_a_group_that_differs_between_releases_is_replaced(team, group, exp
     assert concurrency == {"group": expected, "queue": "max", "cancel-in-progress": False}
 
 
+def test_a_matrix_that_deploys_gets_the_watch_as_an_instruction(team):
+    team.replace(WORKFLOW, "    environment: production\n", r"\g<0>    strategy: {matrix: {region: [eu, us]}}\n")
+    output, _ = follow_step(team.folder, 2, *WATCHING)
+    assert ("`id: deploy-2`" in output, "steps.deploy-2.outcome" in output) == (True, True)
+
+
 def test_a_tag_that_another_workload_runs_stays(team):
     team.replace(WORKFLOW, "tags: .*", rf"\g<0>,{IMAGE}:latest")
     team.write("k8s/report.yaml", CRON_JOB)
