@@ -64,7 +64,7 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
         adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")
         team.merge("chore: configure the audit")
         audit = team.run("auditor audit", 1)
-        assert "✕ 2 of 2 services can be changed without a second person." in audit
+        assert "✕ 1 service and 1 other repository can be changed without a second person." in audit
         plan = plans.follow_plan(team, audit)
         assert "The deploy key `CircleCI` can then not push to `main`." in plan
         assert "Then a change needs 2 people." in plan
@@ -82,6 +82,6 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
         assert "tidewater/gitops/settings/keys = Remove this account, invitation or key." in nights.run_night(team, 1)
         team.remote.keys.clear()
         night = nights.run_night(team)
-        assert " gitops:api ✓ " in night
+        assert " gitops ✓ " in night
         assert " api ✓ " in night
         nights.export_and_verify(team)

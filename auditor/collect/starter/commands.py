@@ -19,6 +19,7 @@ from auditor.model.place import At
 from auditor.model.record import group_by
 from auditor.readers.text.images import split
 
+_REPLACE_TAG = "Use the digest instead of the tag, in this command or in the manifests that it applies."
 _EXPRESSION = r"\$\{\{[^{}]*\}\}|\$\{[^{}]*\}|\$\([^()]*\)|\$\w+"
 """A value that the CI system or the shell fills in."""
 _REFERENCE = (
@@ -100,7 +101,7 @@ def use_digests(team: Team, uses: Sequence[TagUse], digest: Digest) -> Iterator[
         if line and (images := [use.image for use in same if not use.key]):
             line = _set_references(line, images, digest)
         is_script = same[0].at.pointer.endswith("/run")
-        text = "Pass the digest in addition to the tag." if same[0].keeps_tag else "Use the digest instead of the tag."
+        text = "Pass the digest in addition to the tag." if same[0].keeps_tag else _REPLACE_TAG
         if line and (is_script or not _needs_shell(digest(same[0].image.short_name))):
             yield file.replace(number, number, text, [line])
         else:

@@ -96,7 +96,7 @@ def check_pull_requests(team):
 def check_bundle(bundle, quarter, before, answer):
     cover = " ".join(re.sub(r"<[^>]+>", "", bundle.read("index.html").decode()).split())
     assert answer in cover
-    headlines = cover.partition("All deviations")[2].partition("Coverage")[0]
+    headlines = cover.partition("Separation of duties")[2].partition("Coverage")[0]
     assert (headlines.count("dependabot"), "INC-7" in headlines) == (1, True)
     assert "Scope: fernbill/infra, fernbill/platform" in cover
     assert "The App claude has no access to fernbill/infra. Checked on GitHub" in cover.replace("`", "")
