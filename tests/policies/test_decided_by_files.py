@@ -78,11 +78,11 @@ def test_a_selected_environment_counts_more_than_a_word_in_a_command(tmp_path):
     assert statuses(tmp_path) == {"go": "no"}
 
 
-def test_a_possible_change_in_a_production_job_is_no_question(tmp_path):
+def test_a_possible_change_in_a_production_job_is_a_question(tmp_path):
     script = 'if [ "$(cat mode)" = live ]; then aws cloudfront update-distribution --id "$ID"; fi'
     steps = [step(text, "AWS_SECRET_ACCESS_KEY") for text in ("aws s3 sync dist s3://shop", script)]
     write(tmp_path, {"deploy": job(*steps)}, "workflow_dispatch")
-    assert "duties.only_production_pipeline_deploys" in controls(tmp_path, "pass", "deploy")
+    assert "duties.only_production_pipeline_deploys" in controls(tmp_path, "unknown", "deploy")
 
 
 @pytest.mark.parametrize(("other", "shared"), [("fly.staging.toml", False), ("worker/fly.toml", True)])
