@@ -41,12 +41,18 @@ FOR_READERS = {
         "delivery.unread_revision.is_range",
     },
     "what the table of services is built from": {
+        "chart.default_image",
         "exemption.lifts_attestations",
+        "repository.borrowed",
+        "repository.deployment_files",
+        "repository.without_tools",
         "pipeline_file.skipped_deployments",
         "workload.containers.unsafe_migration",
     },
     "what the commands of fixes are built from": {
         "branch_rule.inherited_from",
+        "service.fixes.settings.kept.needs_pull_request",
+        "service.plan.settings.kept.needs_pull_request",
     },
     "what a policy of an organisation may ask, and none of ours does": {
         "access_review.access_sha256",

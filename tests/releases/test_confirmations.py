@@ -18,6 +18,8 @@ from tests.releases.documents import STORED
 STATES = {path.parent.name: confirmations.read_states(path.parent) for path in STORED.glob(f"*/{confirmations.STATES}")}
 CORRECTED: dict[tuple[str, str], list[str]] = {}
 """Release and case -> its states, if they differ on purpose, such as for a question that `auditor` now answers itself."""
+FORMER_GUESSES = {"job-disclosures": "my-org/pay#other.yml/deploy", "more-yml-go-other-stage": "shop#more.yml/go"}
+"""Case -> a job for which these releases guessed whether it changes production. It now has a question."""
 NEED_REPORT = {"branch-main-last-push"}
 """Cases whose fingerprints cannot be reproduced, besides those that 1.0.0 printed."""
 ADVICE = "An upgrade would cancel confirmations. Convert them in auditor/api/upgrade/confirmations.py."
@@ -43,7 +45,19 @@ def read_settings(case: Path) -> str:
 
 def list_distinct_cases() -> list[tuple[str, str]]:
     """Releases 1.1.0 to 1.3.0 have the same projects and fingerprints."""
-    return [(each, name) for each in sorted(STATES.keys() - {"1.1.0", "1.2.0"}) for name in STATES[each]]
+    releases = sorted(STATES.keys() - {"1.1.0", "1.2.0"})
+    return [(each, name) for each in releases for name in STATES[each] if name not in FORMER_GUESSES]
+
+
+@pytest.mark.parametrize(("name", "job"), FORMER_GUESSES.items())
+def test_only_the_confirmations_for_a_former_guess_end(cases: Path, tmp_path: Path, name: str, job: str) -> None:
+    case = shutil.copytree(cases / "1.3.0" / name, tmp_path / name)
+    confirmations.upgrade_case(case)
+    report = confirmations.audit_case(case)
+    ended = [question for question, state in confirmations.list_states(report).items() if state != "in force"]
+
+    assert ended and all(job.partition("#")[2] in question for question in ended)
+    assert any(each.id.startswith(f"{job}/") and each.state == "open" for each in report.questions)
 
 
 @pytest.mark.parametrize(("release", "name"), list_distinct_cases())
@@ -80,8 +94,7 @@ def edit_sources(case: Path, old: str, new: str) -> None:
     ("name", "question", "old", "new"),
     [
         ("job-digest-checks", "shop#other.yml/go/production", "acme/delivery", "acme/other"),
-        ("job-disclosures", "my-org/pay#other.yml/deploy/assumed-production", "sync.py", "push.py"),
-        ("job-disclosures", "my-org/pay#other.yml/deploy/rollouts.watched", "sync.py", "push.py"),
+        ("job-disclosures", "my-org/pay#other.yml/deploy/job.disclosures", "sync.py", "push.py"),
         ("unlisted-jobs", "my-org/shop#unlisted-jobs", "FLY_API_TOKEN", "FLY_TOKEN"),
         ("what-counts-as-a-release", "shop#other-system", "Vercel", "Netlify"),
     ],

@@ -16,7 +16,7 @@ from auditor.analysis.readiness.footprint import Footprint, name_image
 from auditor.analysis.scope.declared import matches_images
 from auditor.analysis.scope.first_party import declares_images
 from auditor.analysis.scope.services import is_non_production, list_named_services
-from auditor.analysis.vocabulary.stages import ends_with_other_environment, names_build_image
+from auditor.analysis.vocabulary.stages import PRODUCTION_WORDS, ends_with_other_environment, names_build_image
 from auditor.model.evidence import Evidence
 from auditor.model.facts.pipelines import Job
 from auditor.model.ids import parent_of
@@ -31,7 +31,7 @@ _OTHER_FOLDERS = frozenset(
 )
 """Folders whose Dockerfiles count only if a job pushes their image."""
 _MIGRATION = re.compile(r"(?:^|[._-]|db)migrat(?:e|ions?|or)$")
-_PACKAGING = frozenset({"build", "container", "containers", "deploy", "deployment", "docker", "prod", "production"})
+_PACKAGING = {"build", "container", "containers", "deploy", "deployment", "docker", *PRODUCTION_WORDS}
 """Folders and suffixes of a Dockerfile that belong to the service around them."""
 _LITERAL = re.compile(r"[a-z0-9][\w.-]*")
 _DOCKERFILE_WORD = re.compile(r"(?i)[._-]?(?:docker|container)file[._-]?")
