@@ -9,12 +9,12 @@ from msgspec.structs import replace
 from auditor.analysis.readiness.candidates import is_auxiliary_folder
 from auditor.analysis.readiness.cells import Cells
 from auditor.analysis.readiness.footprint import Footprint
+from auditor.analysis.vocabulary.words import split_words
 from auditor.model.evidence import Evidence
 from auditor.model.ids import local_name, repository_of
 from auditor.model.readiness import ReadinessCell, ReadinessRow
 from auditor.model.record import group_by
 from auditor.model.report import Report
-from auditor.readers.text.references import split_words
 
 _FIXES = {
     "signatures": "Sign the image. For the steps, run `auditor explain signatures`.",
