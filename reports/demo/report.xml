@@ -1345,8 +1345,8 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="duties.bypasses_explained" name="my-org/orders@main (operation)"/>
     <testcase classname="duties.bypasses_explained" name="my-org/pay@main (operation)"/>
     <testcase classname="duties.bypasses_explained" name="my-org/site@main (operation)"/>
-    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/0a4b052f79db (operation)"/>
-    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
+    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/37b7eaacb534 (operation)"/>
+    <testcase classname="duties.changes_reviewed" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="duties.changes_reviewed" name="my-org/pay@main/b62014981129 (operation)"/>
@@ -1396,8 +1396,8 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/deploy-prod (design)"/>
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/migrate-prod (design)"/>
     <testcase classname="duties.gate_approvers" name="my-org/pay#prod/smoke-prod (design)"/>
-    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/0a4b052f79db (operation)"/>
-    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
+    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/37b7eaacb534 (operation)"/>
+    <testcase classname="duties.no_direct_pushes" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="duties.no_direct_pushes" name="my-org/pay@main/b62014981129 (operation)"/>
@@ -1495,14 +1495,14 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.squash_only" name="my-org/pay@main (implementation)"/>
     <testcase classname="branches.squash_only" name="my-org/shop@main (implementation)"/>
     <testcase classname="branches.squash_only" name="my-org/site@main (implementation)"/>
-    <testcase classname="branches.conventional_titles" name="my-org/mail@main/0a4b052f79db (operation)"/>
-    <testcase classname="branches.conventional_titles" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
+    <testcase classname="branches.conventional_titles" name="my-org/mail@main/37b7eaacb534 (operation)"/>
+    <testcase classname="branches.conventional_titles" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/pay@main/b62014981129 (operation)"/>
     <testcase classname="branches.conventional_titles" name="my-org/site@main/065ea4aa7291 (operation)"/>
-    <testcase classname="branches.small_changes" name="my-org/mail@main/0a4b052f79db (operation)"/>
-    <testcase classname="branches.small_changes" name="my-org/mail@main/3e8acf6bd318 (operation)"/>
+    <testcase classname="branches.small_changes" name="my-org/mail@main/37b7eaacb534 (operation)"/>
+    <testcase classname="branches.small_changes" name="my-org/mail@main/acbdd7c7c85f (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/orders@main/44c9815ca61d (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/pay@main/765f27e5279e (operation)"/>
     <testcase classname="branches.small_changes" name="my-org/pay@main/b62014981129 (operation)"/>

@@ -45,7 +45,7 @@ DeclaredStatement: bypass_actors fingerprint question text
 LeaversFile: date_column date_order name_column path
 Production: branches clusters environments excluded_jobs jobs namespaces repositories secrets values
 Selection: advise ignore parameters require select
-ServiceEntry: branch deployed_by environment images jobs namespaces process production tags
+ServiceEntry: branch deployed_by environment images jobs namespaces path process production tags
 SignerSpec: identity issuer name public_key
 Stage: environments namespaces
 StoreSettings: every keep renamed
