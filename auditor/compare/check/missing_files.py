@@ -101,7 +101,7 @@ def require_for_change(moves: Moves, *, edits_rules: bool) -> None:
     before, after = ({side[path].id for path in changed if path in side} for side in (old, new))
     for reading in readings:
         is_changed = reading.object_id in after or (reading.object_id in before and not reading.has_other_format)
-        reading.is_required = is_changed and reading.search not in {"migration_contract", "reuse"}
+        reading.is_required = is_changed and reading.search not in {"migration_contract", "releases", "reuse"}
         reading.is_required |= edits_rules and reading.may_be_source
     if edits_rules or any(path.endswith("CODEOWNERS") for path in changed):
         placeholders.require("risk_path")
