@@ -104,7 +104,7 @@ class Attribution:
             )
 
         borrowing: dict[str, Names] = defaultdict(set)
-        """Folder -> the services that copy it into their image, or have a link to it."""
+        # A service also needs the migrations that it copies into its image, or has a link to.
         for path, folders in self._inventory.borrowed.get(repository.name, {}).items():
             for folder in folders:
                 borrowing[f"{repository.name}/{folder}"] |= find_nearest(f"{repository.name}/{path}")

@@ -26,9 +26,8 @@ def find_former_ids(table: Readiness | None, current: Container[str]) -> dict[st
     services = table.services if table is not None and table.services else []
     counts = Counter(row.repository for row in services if not row.assumed)
     for row in services:
-        if (
-            not row.repository or counts[row.repository] > 1 or row.assumed
-        ):  # with several services, the ID always has the image
+        # With several services, the ID always has the image.
+        if not row.repository or counts[row.repository] > 1 or row.assumed:
             continue
         for family in row.prerequisites:
             former = identify_mark(row.repository, "", family)

@@ -264,7 +264,7 @@ def _add_candidate(service: Footprint, candidate: Candidate, home: Footprint) ->
     """Add the folder and the pushes of a service."""
     service.folder, service.has_no_images = candidate.folder, candidate.has_no_images
     service.is_assumed &= not candidate.is_declared
-    if candidate.has_code:  # but not that of a sidecar or Job with another image
+    if candidate.has_code:  # only of its own images; a sidecar or Job needs its own folder
         service.code.add(home.name)
         with_code = {*service.own_images[:1], *candidate.images}
         service.unread_images = [image for image in service.unread_images if image not in with_code]

@@ -143,6 +143,5 @@ def _is_elsewhere(namespace: str, at: At, evidence: Evidence) -> bool:
     source = evidence.sources.get(at.source)
     if source is None or source.kind == "live" or is_other_stage(namespace, evidence.scope):
         return True
-    return is_auxiliary_folder(
-        source.uri.rpartition("/")[0].replace("/base", ""), ""
-    )  # a base of Kustomize is no base image
+    folder = source.uri.rpartition("/")[0].replace("/base", "")  # a base of Kustomize is no base image
+    return is_auxiliary_folder(folder, "")

@@ -272,7 +272,7 @@ def _repository_facts(tree: _RepositoryFiles, context: CollectContext) -> Iterat
     yield from (*others, *unread)
     only_audits = _has_only_audits(repository.root, files, context)
     dockerfiles = list_dockerfiles(files)
-    with placeholders.mark_searches("releases"):  # they change no result, so a partial clone can lack these files
+    with placeholders.mark_searches("releases"):  # only marks depend on them, so a partial clone can lack these files
         mentions = search_automation(repository.root, files)
         borrowed = list_borrowed(repository.root, dockerfiles, tree.folder_links)
     yield (
