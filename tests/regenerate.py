@@ -24,6 +24,7 @@ from auditor.policy import catalogue, evaluation
 from auditor.readers.http.response_store import ResponseStore
 from auditor.reports import text as terminal
 from auditor.reports.common.presentations import Presenter
+from auditor.reports.common.priorities import Commands
 from auditor.runs.register import planning
 from tests import answering, auditing
 from tests.analysis.production import table as production_table
@@ -130,7 +131,9 @@ def readme() -> str:
     assert count == 1
     out = io.StringIO()
     with quote_folder(auditing.FIXTURES / "demo"):
-        terminal.show(Presenter(demo()).joined, Console(file=out, width=80), explain="auditor explain --demo")
+        terminal.show(
+            Presenter(demo()).joined, Console(file=out, width=80), commands=Commands("auditor explain --demo", "")
+        )
     return re.sub(r"(?ms)^```\n.*?^```$", lambda _: f"```\n{out.getvalue().rstrip()}\n```", text, count=1)
 
 

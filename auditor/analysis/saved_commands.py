@@ -37,6 +37,11 @@ def format_explain(saved: SavedAs) -> str:
     return f"auditor explain {format_options(saved)}"
 
 
+def format_export(saved: SavedAs) -> str:
+    """Return the command that writes the evidence bundle of the audit's store."""
+    return shlex.join(["auditor", "export", "--store", _locate_store(saved)])
+
+
 def format_waive(saved: SavedAs, problem: str) -> str:
     """Return the command that waives a problem of the audit."""
     return f"auditor waive {problem} {format_options(saved)} {TERMS}"

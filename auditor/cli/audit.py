@@ -9,7 +9,6 @@ from auditor import api
 from auditor.api.alerts import Alerts
 from auditor.cli import common, options, output
 from auditor.model.notification import Destination
-from auditor.model.report import Report
 
 
 @click.command("audit", epilog=options.EXIT_CODES)
@@ -84,14 +83,6 @@ def command(
         with_engine_hash=not output.is_first_screen(targets, everything=everything),
         keep_report=True,
         report_files=[target.file for target in targets if target.file],
-        on_report=lambda report: output.emit(
-            report, targets, everything=everything, later_rows=_later_rows(report, publish)
-        ),
+        on_report=lambda report: output.emit(report, targets, everything=everything),
     )
     return 0 if exit_zero else report.exit_code
-
-
-def _later_rows(report: Report, publish: tuple[Destination, ...]) -> int:
-    """Return how many rows the notes after the report need: about the saved run, the register of changes and each
-    publication."""
-    return (5 if report.history is not None else 0) + 2 * len(publish)

@@ -127,19 +127,7 @@ def print_note(message: str) -> None:
     if not setting("quiet"):
         with contextlib.suppress(OSError):
             _remove_progress()
-            _print_line(_escape(message))
-
-
-def _print_line(line: str) -> None:
-    """Print a line on stderr, and remember it for `printed_lines`."""
-    if (context := click.get_current_context(silent=True)) is not None:
-        context.meta.setdefault("auditor.printed", []).append(line)
-    click.echo(line, err=True)
-
-
-def printed_lines() -> list[str]:
-    """Return the lines that this command has printed on stderr."""
-    return list(setting("printed") or ())
+            click.echo(_escape(message), err=True)
 
 
 def print_json(value: object, order: Literal["sorted"] | None = None) -> None:
@@ -187,7 +175,7 @@ class Progress(logging.Handler):
     def emit(self, record: logging.LogRecord) -> None:
         with contextlib.suppress(OSError):
             self.hide()
-            _print_line(_escape(record.getMessage()))
+            click.echo(_escape(record.getMessage()), err=True)
 
     def __enter__(self) -> Self:
         if self._display is not None:
@@ -227,9 +215,9 @@ def print_error(message: str, *hints: str) -> None:
     """Print an error on stderr, followed by the hints that are not empty."""
     with contextlib.suppress(OSError):  # there is no other stream for the message
         _remove_progress()
-        _print_line(f"auditor: {_escape(message)}")
+        click.echo(f"auditor: {_escape(message)}", err=True)
         for line in filter(None, hints):
-            _print_line(f"  {_escape(line)}")
+            click.echo(f"  {_escape(line)}", err=True)
 
 
 def _escape(message: str) -> str:

@@ -7,7 +7,7 @@ from msgspec import Struct
 
 from auditor.api.files import write_file
 from auditor.api.rendering import render_pieces
-from auditor.cli.common import print_document, print_error, print_note, printed_lines, setting
+from auditor.cli.common import print_document, print_error, print_note, setting
 from auditor.errors import NothingToUpload, UsageError
 from auditor.installation import local_hints
 from auditor.model.report import Report
@@ -18,8 +18,8 @@ lazy from auditor.analysis.saved_commands import format_explain
 lazy from auditor.cli import terminal
 lazy from auditor.reports import text
 lazy from auditor.reports.common.change_answer import describe_in_one_line
-lazy from auditor.reports.text.fitting import count_rows
-lazy from auditor.reports.text.summary import COLUMNS
+lazy from auditor.reports.common.priorities import Commands
+lazy from auditor.reports.text.warnings import list_warnings
 
 
 class Target(Struct, frozen=True):
@@ -64,19 +64,17 @@ def is_first_screen(targets: Sequence[Target], *, everything: bool = False) -> b
     return list(targets) == [Target("text", None)] and not (everything or setting("verbose"))
 
 
-def emit(report: Report, targets: Sequence[Target], *, everything: bool = False, later_rows: int = 0) -> None:
+def emit(report: Report, targets: Sequence[Target], *, everything: bool = False) -> None:
     """Render all formats, then write them. Raises AuditorError if a file cannot be written. An existing file is then
     unchanged.
 
-    `everything`: show all findings, not only the most urgent ones. `later_rows`: the number of rows that the first
-    screen leaves for the notes that the command prints afterwards.
+    `everything`: show all findings, not only the most urgent ones.
     """
     presenter = Presenter(report, everything=everything)
     rendered: list[tuple[Target, Iterable[bytes]]] = []
     for target in targets:
         if target.format == "text" and target.file is None:
-            notes = [f"Wrote {other.file}." for other in targets if other.file]
-            _print_text(presenter, everything, notes, later_rows)
+            _print_text(presenter, everything)
             continue
         try:
             rendered.append((target, render_pieces(presenter, target.format)))
@@ -102,12 +100,12 @@ def _verdict(report: Report) -> str:
     return describe_in_one_line(report, report.comparison)
 
 
-def _print_text(presenter: Presenter, everything: bool, later_notes: list[str], later_rows: int) -> None:
-    """Print the text report on the terminal. The first screen leaves room for the messages on stderr."""
-    if setting("quiet"):
-        later_notes, later_rows = [], 0
-    used_rows = later_rows + sum(count_rows(line, COLUMNS) for line in [*printed_lines(), *later_notes])
+def _print_text(presenter: Presenter, everything: bool) -> None:
+    """Print the text report on the terminal. Warnings precede the first screen, so that its next step is last."""
     report, verbose = presenter.present(text.presentation), everything or bool(setting("verbose"))
+    if not verbose and (report.comparison is None or not report.comparison.decides):
+        for warning in list_warnings(report):
+            print_error(*warning.split("\n  "))
     explain = format_explain(report.saved_as) if report.saved_as else terminal.explain_command()
     with terminal.console() as console, terminal.quote_audited_files():
-        text.show(report, console, verbose=verbose, explain=explain, used_rows=used_rows)
+        text.show(report, console, verbose=verbose, commands=Commands(explain, terminal.audit_command()))

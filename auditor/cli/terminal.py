@@ -97,14 +97,24 @@ def explain_command() -> str:
         return f"auditor explain --report {shlex.quote(written)}"
     if context.info_name == "evaluate":
         return f"auditor evaluate {shlex.quote(str(arguments['evidence']))} --format json=report.json; auditor explain --report report.json"
+    if arguments.get("demo"):
+        return _format_command("explain", ["--demo"])
+    saved = ["--report", str(arguments["document"]), *_store_option(arguments)] if arguments.get("document") else []
+    return _format_command("explain", saved)
+
+
+def audit_command() -> str:
+    """Return the command that repeats this audit. Empty if its sources are recorded, so that no option can add one."""
+    context = click.get_current_context()
+    is_recorded = context.params.get("demo") or context.params.get("document") or common.setting("replay")
+    return "" if is_recorded or context.info_name not in ("audit", "explain") else _format_command("audit", [])
+
+
+def _format_command(subcommand: str, options: list[str]) -> str:
+    """Return a command with these options, and with those of the current command that select the audit."""
+    context = click.get_current_context()
+    arguments = context.params
     folder = None if arguments.get("path") == Path() else arguments.get("path")
-    options = (
-        ["--demo"]
-        if arguments.get("demo")
-        else ["--report", str(arguments["document"]), *_store_option(arguments)]
-        if arguments.get("document")
-        else []
-    )
     for name in _SHARED_OPTIONS:
         if context.get_parameter_source(name) is click.core.ParameterSource.COMMANDLINE:
             value = common.setting(name)
@@ -116,7 +126,7 @@ def explain_command() -> str:
         options += [word for value in common.setting(name) or () for word in (option, value)]
     options += [word for glob in arguments.get("controls") or () for word in ("--control", glob)]
     options += ["--probe"] if arguments.get("probe") else []
-    return (f"cd {shlex.quote(str(folder))} && " if folder else "") + shlex.join(["auditor", "explain", *options])
+    return (f"cd {shlex.quote(str(folder))} && " if folder else "") + shlex.join(["auditor", subcommand, *options])
 
 
 def _ends_with_job(path: Path) -> bool:

@@ -115,6 +115,8 @@ class Finding(Record, frozen=True, kw_only=True):
     """The settings on GitHub that the fix changes. Missing if none is known."""
     safeguard: bool | UnsetType = UNSET
     """Whether the prerequisite still protects the service. Missing if `safeguard` of the control applies."""
+    missing: bool | UnsetType = UNSET
+    """Whether a safeguard is absent altogether, such as signing. Missing if a specific line or setting is wrong."""
     fix_at: At | UnsetType = UNSET
     """Location of the line that the fix changes. Missing if it is `at`, or if it is unknown."""
     same_as: list[OtherSide] | UnsetType = UNSET
@@ -509,6 +511,8 @@ class ProblemLine(Record, frozen=True, kw_only=True):
     """`false` if the findings are only advice."""
     title: str
     """The risk and its resource."""
+    message: str = ""
+    """What is wrong, as all formats for people state it."""
     fix: str
     """What to change, or to change first."""
     effect: str = ""
@@ -523,6 +527,23 @@ class ProblemLine(Record, frozen=True, kw_only=True):
     """Locations of the findings."""
     results: list[int]
     """Indexes in `results` of the report."""
+
+
+class Unread(Record, frozen=True, kw_only=True):
+    """A source, or a part of production, about which the audit has no evidence."""
+
+    what: str
+    """What was not read, such as `GitHub settings`."""
+    how: str = ""
+    """How to read it, or why it failed, in a few words. Empty if `instruction` is needed for this."""
+    instruction: str = ""
+    """How to read it, as sentences."""
+    marks: list[str] = []
+    """The columns of the table of services that it can decide."""
+    options: list[str] = []
+    """The options that add it to the audit. Empty if there are none."""
+    needs_token: bool = False
+    """Whether a token for GitHub in `GITHUB_TOKEN` adds it to the audit."""
 
 
 class Report(Record, frozen=True, kw_only=True):
@@ -598,6 +619,9 @@ class Report(Record, frozen=True, kw_only=True):
     problems: list[ProblemLine] = []
     """The failed results by cause, the most important first. Each is in exactly one problem. The list is derived
     whenever JSON is written, and ignored when it is read."""
+    unread: list[Unread] = []
+    """What was not read: sources that failed, then those that can be added, then the rest. It is derived like
+    `problems`."""
     services: dict[str, Service] = {}
     """Repositories that change production, by their IDs, with the number of people that a change needs and all paths.
     Missing in the JSON if there are none."""

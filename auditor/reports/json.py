@@ -20,6 +20,7 @@ from auditor.model.record import ORGANIZATION
 from auditor.model.report import Report
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.problems import list_lines
+from auditor.reports.common.unread import list_unread
 from auditor.reports.common.words import COMMAND
 
 suffix = ".json"
@@ -72,9 +73,10 @@ def sha256(report: Report) -> str:
 def pieces(report: Report) -> Iterator[str]:
     """Yield the report as JSON in pieces, because the text of a large report needs much more memory than the report."""
     shown = hide_repetitions(report)
+    derived = {"problems": list_lines, "unread": list_unread}
     names = [name for name in sorted(Report.__struct_fields__) if name not in OPTIONAL or getattr(shown, name)]
     for number, name in enumerate(names):
-        value: Any = list_lines(report) if name == "problems" else getattr(shown, name)
+        value: Any = derived[name](report) if name in derived else getattr(shown, name)
         yield f'{"," if number else "{"}\n  "{name}": '
         if not isinstance(value, list | dict) or len(value) <= BATCH:
             yield _encode(value)
@@ -129,7 +131,7 @@ def decode(data: bytes) -> Report:
             f"not a report of this version of `auditor`: {_with_path_first(str(error))}",
             "Use the version that wrote the report, or run the audit again.",
         ) from None
-    report = msgspec.structs.replace(report, problems=[])  # they are derived when it is written
+    report = msgspec.structs.replace(report, problems=[], unread=[])  # they are derived when it is written
     report = restore_repetitions(report)
     for failure in _inconsistencies(report):
         raise EvidenceError(f"the report is inconsistent: {failure}", "It may have been edited. Run the audit again.")

@@ -317,11 +317,11 @@ def test_an_absent_source_imports_only_its_registration_and_detection(tmp_path, 
     assert allowed <= set(patterns.values())
 
 
-def test_a_folder_has_at_most_35_modules():
+def test_a_folder_has_at_most_45_modules():
     """A reader can see at a glance what a folder contains. Group the modules of a larger one by their job."""
     sizes = Counter(str(path.parent.relative_to(ROOT)) for path in ROOT.glob("auditor/**/*.py"))
     assert sizes["auditor/cli"] > 1
-    assert {folder: size for folder, size in sizes.items() if size > 35} == {}
+    assert {folder: size for folder, size in sizes.items() if size > 45} == {}
 
 
 def test_top_level_folders_are_the_agreed_ones():

@@ -36,7 +36,7 @@ from auditor.reports import text
 from auditor.reports.common import services, shared
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.words import KNOWN, STATUS_NAMES, one_line
-from auditor.reports.text.summary import command_for
+from auditor.reports.text.finding import command_for
 from auditor.words import more_lines, plural
 lazy from auditor.api.waivers import WAIVER_DAYS, render_waivers
 lazy from auditor.cli.explain.lists import print_edits, print_settings
@@ -105,8 +105,8 @@ def command(
     With signatures, digests, migrations, rollouts or SBOM, the output is what this prerequisite prevents, the mark of
     each service, and the order of the steps.
 
-    With NUMBER, such as 1, or the ID of a problem, the output is this problem, with its controls and locations. It
-    fits two screens, and -v shows the rest.
+    With NUMBER, such as 1, or the ID of a problem, the output is this problem, with its risk and its fixes. With
+    -v, it also has the requirements, each finding, and the commands for settings.
 
     With QUESTION, such as Q-3fa9c1d2, the output is this question, with the results that it affects and its answers. An
     ID names the same question with every token. A number such as Q1 is only the position in one run.

@@ -1,54 +1,34 @@
-"""`auditor explain NUMBER`: print a problem on two screens, or with `-v` completely."""
+"""`auditor explain NUMBER`: print a problem on one screen, or with `-v` completely."""
 
 from collections.abc import Iterator, Sequence
 
-import click
-from msgspec import UnsetType
 from rich.text import Text
 
+from auditor.analysis.questions.commands import TERMS
 from auditor.analysis.saved_commands import format_options
 from auditor.cli import common, terminal
 from auditor.model.evidence import ProductionFacts
 from auditor.model.ids import prefixes
 from auditor.model.report import Report, Result
-from auditor.model.run import SavedAs
-from auditor.reports.common.problems import Problem
-from auditor.reports.text import fixes, limits, lines
-from auditor.reports.text.fitting import height
-from auditor.reports.text.fixes import Section, Topic
-from auditor.reports.text.lines import EMPTY, Line, unbroken
-from auditor.words import join_words, plural
+from auditor.reports.common.problems import Problem, count_problems, list_problems
+from auditor.reports.common.words import one_line
+from auditor.reports.text import finding, lines, problems
+from auditor.reports.text.explanation import Explanation
+from auditor.reports.text.first_screen import COLUMNS
+from auditor.reports.text.lines import EMPTY, Line
 lazy from auditor.cli.explain.production_reasons import describe_jobs
-
-ROWS = 80
-"""Two screens with the 40 rows of an audit's first screen."""
-_ROWS_FOR_NOTES = 4
-"""For the note that the audit is reused, and for the one that names what is left out."""
-_NAMES = {
-    Topic.ASSUMPTIONS: "the assumptions",
-    Topic.EXAMPLE: "the text to paste",
-    Topic.PLAN: "the steps of the plan",
-    Topic.FURTHER_FIXES: "the fixes for other findings",
-    Topic.REQUIREMENT: "the requirement",
-    Topic.PRODUCTION: "why the jobs count as production",
-}
+lazy from auditor.reports.text.service_plan import describe_steps
 
 
 def print_problem(report: Report, problem: Problem, production: ProductionFacts | None) -> None:
-    """Print a problem, and the commands that accept it."""
+    """Print a problem, the command that accepts it, and the next step."""
+    is_whole = bool(common.setting("verbose"))
     with terminal.console() as console:
-        width = lines.width_of(console)
-        sections = [
-            *fixes.explanation(report, problem, width),
-            Section(Topic.ASSUMPTIONS, limits.assumed_steps(report, problem.results)),
-            Section(Topic.PRODUCTION, describe_production(production, problem.results)),
-        ]
-        acceptance = _describe_acceptance(problem.id, report.saved_as)
-        if common.setting("verbose"):
-            content = [line for section in sections for line in section.lines]
-        else:
-            content = list(_shorten(sections, width, ROWS - _ROWS_FOR_NOTES - height(acceptance, width)))
-        lines.show([*content, *acceptance], console, width)
+        width = lines.width_of(console) if is_whole else min(lines.width_of(console), COLUMNS)
+        total = count_problems(list_problems(report))
+        content = Explanation(report, problem, width, is_whole=is_whole).lines(total)
+        content += _describe_details(report, problem, production, width) if is_whole else ()
+        lines.show([*content, EMPTY, *_list_commands(report, problem, width, is_whole=is_whole)], console, width)
 
 
 def describe_production(production: ProductionFacts | None, results: Sequence[Result]) -> list[Line]:
@@ -61,55 +41,25 @@ def describe_production(production: ProductionFacts | None, results: Sequence[Re
     return describe_jobs(production, identities)
 
 
-def _shorten(sections: Sequence[Section], width: int, rows: int) -> Iterator[Line]:
-    """Yield the most important sections that fit, and name the others. No section is cut, because half of a command or
-    of a text to paste can do harm. The first fix is always shown."""
-    shown = {0}
-    rows -= height(sections[0].lines, width)
-    full_topics: set[Topic] = set()
-    hidden_edits: set[int] = set()
-    for index, section in sorted(enumerate(sections), key=lambda item: item[1].topic)[1:]:
-        is_wanted = section.topic not in full_topics and section.edit not in hidden_edits
-        if is_wanted and (size := height(section.lines, width)) <= max(rows, 0):
-            shown.add(index)
-            rows -= size
-            continue
-        full_topics.add(section.topic)  # so that a list has no holes
-        if section.topic == Topic.FIX:
-            hidden_edits.add(section.edit)
-    for index in sorted(shown):
-        yield from sections[index].lines
-    if hidden := [section for index, section in enumerate(sections) if index not in shown and section.lines]:
-        text = f"Not shown: {_name_sections(hidden)}. To see everything, add -v."
-        yield from (EMPTY, Line(Text(text, "yellow"), 0, 2))
+def _describe_details(
+    report: Report, problem: Problem, production: ProductionFacts | None, width: int
+) -> Iterator[Line]:
+    """Yield the steps of the plan with their commands, the requirements, and each finding."""
+    yield from describe_steps(report, problem.service, problem.steps)
+    for control in (report.controls[name] for name in problem.controls):
+        requirement = Text.assemble(("Requirement: ", "bold"), one_line(control.summary or control.title))
+        yield from (EMPTY, Line(requirement, 0, 2))
+    yield from problems.list_findings(report, problem, width)
+    yield from finding.assumed_steps(report, problem.results)
+    yield from describe_production(production, problem.results)
 
 
-def _name_sections(sections: Sequence[Section]) -> str:
-    topics = [section.topic for section in sections]
-    names = []
-    for topic in sorted(set(topics)):
-        if topic == Topic.FIX:
-            names.append(plural(topics.count(topic), "more fix", "more fixes"))
-        elif topic == Topic.FINDING:
-            names.append(f"the details of {plural(topics.count(topic), 'finding')}")
-        else:
-            names.append(_NAMES[topic])
-    return join_words(names)
-
-
-def _describe_acceptance(identity: str, saved: SavedAs | UnsetType) -> list[Line]:
-    """Return the commands that accept a problem. They contain its ID, because numbers change."""
-    arguments = click.get_current_context().params
-    if arguments["demo"]:
-        where, target = "a problem of your own audit", "NUMBER"
-    elif arguments["document"]:
-        where, target = "this problem, in the folder of the audit", identity
-    else:
-        where, target = "this problem", identity + terminal.explain_command().removeprefix("auditor explain")
-    waived = f"{target} {format_options(saved)}" if saved else target
-    return [
-        EMPTY,
-        unbroken(f"To accept {where}, run one of these commands:", 0),
-        unbroken(f"auditor baseline --problem {target}", 2),
-        unbroken(f"auditor waive {waived} --reason TODO --requested-by TODO --approved-by TODO", 2),
-    ]
+def _list_commands(report: Report, problem: Problem, width: int, *, is_whole: bool) -> Iterator[Line]:
+    """Yield the last two parts. Their commands contain the ID of the problem, because numbers change."""
+    audit = terminal.audit_command()
+    folder, _, options = audit.partition("auditor audit")
+    waived = f" {format_options(report.saved_as)}" if report.saved_as else options
+    yield from lines.command("Accept", f"{folder}auditor waive {problem.id}{waived} {TERMS}", width)
+    if is_whole:
+        yield from lines.command("Or", f"{folder}auditor baseline --problem {problem.id}{options}", width)
+    yield from lines.command("Next", audit or "auditor audit", width)

@@ -11,7 +11,7 @@ from auditor.readers.text.decode import did_you_mean
 from auditor.reports.common import services
 from auditor.reports.common.readiness import COLUMNS, readiness_of
 from auditor.reports.common.words import one_line
-from auditor.reports.text import lines
+from auditor.reports.text import lines, questions
 from auditor.reports.text.readiness_reasons import Reasons
 from auditor.reports.text.service_plan import describe_plan
 from auditor.words import shorten_list
@@ -73,6 +73,7 @@ def print_readiness(report: Report, name: str, *, may_be_path: bool, has_finding
             service = next((each for each in services.rows(report) if each.name == row.counted), None)
             output += reasons.describe_row(row, service)
             output += [lines.EMPTY, *describe_plan(report, service, explain)] if service else []
+            output += questions.proposals(report) if service and service.is_met and not report.saved_as else ()
         if family is not None:
             output += [*[lines.EMPTY] * bool(output), *reasons.describe_column(family)]
         lines.show(output, console, width)

@@ -31,12 +31,8 @@ class Answer(Struct, frozen=True):
     """The part of `headline` to highlight."""
     detail: str
     """Complete sentences that follow the headline. Can be empty."""
-    exceptions: str = ""
-    """The end of `headline` that names the exceptions. Empty if there are none."""
     basis: tuple[int, int] = (0, 0)
     """Number of assumptions and of confirmations that a sufficient number of people relies on."""
-    is_guess: bool = False
-    """Whether `headline` holds only if assumed jobs deploy production."""
 
 
 class Totals(Struct, frozen=True):
@@ -89,17 +85,14 @@ def totals(report: Report) -> Totals:
     )
 
 
-def answer(report: Report, *, is_brief: bool = False) -> Answer:
-    """Return who can change production. For a report without services, return what its controls found. `is_brief` is
-    for a screen that names the process, and the people of each service."""
+def answer(report: Report) -> Answer:
+    """Return who can change production. For a report without services, return what its controls found."""
     rows = services.rows(report)
     if not rows:
         return _answer_without_services(report)
-    found = _count_people(report, rows, is_brief=is_brief)
+    found = _count_people(report, rows)
     is_met = found.status != "unknown" and all(row.is_met for row in rows)
-    is_explained = is_met or (found.status == "unknown" and report.exit_code == 3)  # the headline fits the exit code
-    is_explained = is_explained or report.regressions is not None  # the totals explain it
-    verdict = shared.explain_errors(report) if is_brief and is_explained else shared.explain_verdict(report)
+    verdict = shared.explain_verdict(report)
     accepted = "" if is_met else _ACCEPTED.get(found.status or "", "")
     return replace(found, detail=sentences([questions.state_basis(*found.basis), found.detail, accepted, verdict]))
 
@@ -109,22 +102,16 @@ def state_number(report: Report) -> str:
     report without services."""
     if not (rows := services.rows(report)):
         return ""
-    found = _count_people(report, rows, is_brief=False)
+    found = _count_people(report, rows)
     return ". ".join(filter(None, [found.headline, questions.state_basis(*found.basis, for_assessor=True)[:-1]]))
 
 
-def _count_people(report: Report, rows: list[services.Row], *, is_brief: bool) -> Answer:
+def _count_people(report: Report, rows: list[services.Row]) -> Answer:
     required, first = services.minimum(report), rows[0]
     where, qualify = partial(_where, report, rows), partial(_qualify, report)
     process = services.describe_process(rows) if first.service.process == "reviewed" else ""
     process = f", with the process {process}" if process else ""
-    requirement = f"You require {required}{process}." * (required != 2 or not is_brief)
-    failed = [row for row in rows if _outsider(row) or 0 < row.service.most < required]
-    if is_brief and failed and rows[1:]:
-        share = _share_of(report, failed).describe()
-        how = "without a second person" if required <= 2 else f"by fewer than {required} people"
-        status = "fail" if any(row.result.status == "fail" for row in failed) else first.result.status
-        return qualify(Answer(status, f"{share} can be changed {how}", share, ""), failed)
+    requirement = f"You require {required}{process}."
     if who := _outsider(first):
         same = [row for row in rows if _outsider(row) == who]
         detail = f"You require {services.describe_people(required)}{process}." if requirement else ""
@@ -156,7 +143,7 @@ def _count_people(report: Report, rows: list[services.Row], *, is_brief: bool) -
     opening, exceptions = _describe_exceptions(report, rows)
     headline = f"A change to production{how} needs {number}" + f", {opening}{exceptions}" * bool(exceptions)
     basis = questions.count_basis(report, [row.name for row in rows])
-    return qualify(Answer("waived" if exceptions else "pass", headline, number, requirement, exceptions, basis), rows)
+    return qualify(Answer("waived" if exceptions else "pass", headline, number, requirement, basis), rows)
 
 
 def _describe_exceptions(report: Report, rows: list[services.Row]) -> tuple[str, str]:
@@ -192,7 +179,7 @@ def _qualify(report: Report, found: Answer, rows: list[services.Row]) -> Answer:
         found.headline, (job for row in assumed for job in row.result.assumed_jobs or ())
     )
     emphasis = found.emphasis if found.emphasis in headline else found.emphasis[:1].lower() + found.emphasis[1:]
-    return replace(found, headline=headline, emphasis=emphasis, is_guess=True)
+    return replace(found, headline=headline, emphasis=emphasis)
 
 
 def _outsider(row: services.Row) -> str:

@@ -1,20 +1,34 @@
-"""The problems that short formats show, and the commands that they propose."""
+"""The problems that short formats show, and the one command that they propose."""
 
 import shlex
-from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
+from typing import NamedTuple
 
 from auditor.analysis import saved_commands
+from auditor.analysis.questions.commands import AUDIT
+from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.regressions import select_severe
-from auditor.model.record import group_by
-from auditor.model.report import Report, Result
+from auditor.model import exit_codes
+from auditor.model.control import SEVERITIES
+from auditor.model.report import Report, Result, Unread
 from auditor.reports.common import regressions
+from auditor.reports.common.problem_parts import Group
 from auditor.reports.common.problems import Problem, list_problems
-from auditor.reports.common.questions import list_due
+from auditor.reports.common.questions import list_open
+from auditor.reports.common.readiness import readiness_of
+from auditor.reports.common.readiness.counts import list_services
 from auditor.reports.common.words import one_line
 
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
+
+
+class Commands(NamedTuple):
+    """The beginnings of printed commands, with the options that select the same audit."""
+
+    explain: str = "auditor explain"
+    audit: str = "auditor audit"
+    """Empty if the sources cannot change, as for a saved report or recorded responses."""
 
 
 def rank(report: Report, results: Iterable[Result] | None = None) -> list[Problem]:
@@ -22,65 +36,63 @@ def rank(report: Report, results: Iterable[Result] | None = None) -> list[Proble
     return list_problems(report, (each for each in (report.results if results is None else results) if each.enforced))
 
 
-def select_first(problems: list[Problem]) -> list[Problem]:
-    """Return the problems for the first screen. Two kinds are shown only if there are too few others: those that rest on
-    an assumed job, and those with the same risk, location and fix as an earlier problem."""
-    alike = group_by(problems, _identify_appearance)
-    repeated = {each.number for same in alike.values() for each in same[1:]}
-    return sorted(problems, key=lambda each: (each.is_guess, each.number in repeated))[:FIRST]
+def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[Unread], commands: Commands) -> str:
+    """Return the command to run next. For the audit of a job, it begins with the download of the run."""
+    if not report.saved_as:
+        return one_line(_choose_command(report, problems, unread, commands))
+    commands = Commands(saved_commands.format_explain(report.saved_as), audit="")
+    command = _choose_command(report, problems, unread, commands)
+    return one_line(" && ".join(filter(None, [saved_commands.format_download(report.saved_as), command])))
 
 
-def _identify_appearance(problem: Problem) -> tuple[object, ...]:
-    """Return what tells problems apart on the first screen. Only a step of a plan is shown under its service."""
-    service = problem.service if problem.steps else ""
-    return problem.is_guess, service, problem.risk, problem.finding.at, problem.fix
+def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequence[Unread], commands: Commands) -> str:
+    first = problems[0] if problems and problems[0].enforced else None
+    # A new audit has no regressions, so it can number the problems differently.
+    name = first.id if first and report.regressions is not None and not report.saved_as else "1"
+    if first and _is_urgent(report, first):
+        return f"{commands.explain} {name}"
+    if report.saved_as and report.exit_code == exit_codes.UNKNOWN and (question := _find_failing_question(report)):
+        return f"{commands.explain} {shorten_id(question)}"
+    if source := commands.audit and next((each for each in unread if each.options or each.needs_token), None):
+        online = commands.audit.replace(" --offline", "")
+        return (
+            online.replace("auditor audit", AUDIT) if source.needs_token else f"{online} {shlex.join(source.options)}"
+        )
+    if first:
+        return f"{commands.explain} {name}"
+    rows = list_services(readiness_of(report))
+    lacking = next((row.name for row in rows if not row.ready), "")
+    if lacking and report.exit_code in (exit_codes.OK, exit_codes.UNKNOWN):
+        return f"{commands.explain} {shlex.quote(lacking)}"
+    if report.exit_code or not rows:  # the details state the cause
+        return _format_details(commands)
+    if report.saved_as and report.saved_as.store:
+        return saved_commands.format_export(report.saved_as)
+    return "auditor export" if report.history is not None else "auditor init --github-workflow"
 
 
-def also_critical(entries: list[Problem]) -> list[Problem]:
-    """Return the entries after the first three that are critical or let outsiders in. Those of a control that is not
-    shown yet come first."""
-    seen = Counter(entry.result.control for entry in entries[:FIRST])
-    later = []
-    for entry in entries[FIRST:]:
-        if entry.severity == "critical" or entry.tier == "outsider":
-            later.append((0 if entry.tier == "outsider" else seen[entry.result.control], entry))
-            seen[entry.result.control] += 1
-    return [entry for _, entry in sorted(later, key=lambda pair: pair[0])]
+def _is_urgent(report: Report, problem: Problem) -> bool:
+    """Return whether a problem fails the run, and is new or specific."""
+    if report.exit_code != exit_codes.FAILED or SEVERITIES.index(problem.severity) < SEVERITIES.index(report.fail_on):
+        return False
+    is_new = bool(report.known) or report.regressions is not None  # such a run fails only for what is new
+    return is_new or problem.group <= Group.SPECIFIC
 
 
-def find_next(report: Report, problems: list[Problem]) -> str:
-    """Return the number of the problem, or the ID of the question, to look at first. "" if there is neither."""
-    has_problem, due = any(each.enforced for each in problems), list_due(report)
-    if not (has_problem or due):
-        return ""
-    first = due[0].short_id if due and (not has_problem or report.exit_code == 3) else "1"
-    return find_regression(report, problems) or first
-
-
-def find_regression(report: Report, problems: list[Problem]) -> str:
-    """Return the number of the first problem, or else the ID of the first question, with a regression. "" if none has."""
+def _find_failing_question(report: Report) -> str:
+    """Return the ID of the question that best explains the exit code 3, "" if there is none."""
     keys = {result.key for result in regressions.list_failing(report)}
-    if not keys:
-        return ""
-    numbers = (str(each.number) for each in problems if any(result.key in keys for result in each.results))
     new = {name for entry in select_severe(report).values() for name in entry.questions}
-    asked = [each.id for each in report.questions if any(report.results[index].key in keys for index in each.results)]
-    return next(numbers, "") or next(iter(sorted(asked, key=lambda name: name not in new)), "")
+
+    def rank_question(identity: str, results: list[int]) -> tuple[bool, bool]:
+        return not any(report.results[index].key in keys for index in results), identity not in new
+
+    asked = sorted(list_open(report), key=lambda question: rank_question(question.id, question.results))
+    return one_line(asked[0].id) if asked else ""
 
 
-def list_saved_commands(report: Report, problems: list[Problem]) -> tuple[str, list[str]]:
-    """Return an instruction, and the commands that explain a saved audit. If it fails, further commands accept its
-    results. There are none without `saved_as`, or if nothing needs attention."""
-    saved = report.saved_as
-    if not saved or not (target := find_next(report, problems)):
-        return "", []
-    accepting = []
-    if report.exit_code == 1 and target.isdecimal():
-        accepting.append(saved_commands.format_waive(saved, target))
-    answers = (answer for _, each in list_due(report) if each.state == "open" for answer in each.answers)
-    if report.exit_code in (1, 3) and any(answer.type == "confirmation" for answer in answers):
-        accepting.append(saved_commands.format_confirm(saved))
-    verb = "see or accept" if accepting else "see"
-    explain = f"{saved_commands.format_explain(saved)} {shlex.quote(target)}"
-    commands = [one_line(each) for each in (saved_commands.format_download(saved), explain, *accepting) if each]
-    return f"To {verb} these results, run in the folder of auditor.yaml:", commands
+def _format_details(commands: Commands) -> str:
+    """Return the command that prints all details of the same audit."""
+    if " --report " in commands.explain:
+        return commands.explain.replace("auditor explain --report", "auditor report") + " -v"
+    return commands.explain.replace("auditor explain", "auditor audit") + " -v"

@@ -3,6 +3,7 @@
 import re
 from collections import Counter
 from collections.abc import Callable, Hashable
+from enum import IntEnum
 
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
@@ -10,6 +11,7 @@ from msgspec.structs import replace
 from auditor.analysis.plan_limits import Limit, add_limit, is_missing, remove_limit, select_limit
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Severity
 from auditor.model.facts.deliveries import name_delivery
+from auditor.model.facts.services import ProductionPath
 from auditor.model.ids import id_prefix, parent_of, split_id
 from auditor.model.place import At
 from auditor.model.record import group_by
@@ -19,6 +21,8 @@ from auditor.readers.text.images import shorten_digests
 from auditor.reports.common import same_fix, shared
 from auditor.reports.common.assumptions import add_condition
 from auditor.reports.common.platform_limits import find_substitute
+from auditor.reports.common.readiness import ASSUMED, name_rows, readiness_of
+from auditor.reports.common.readiness.counts import list_services
 from auditor.reports.common.repeated import setting_of, without_names
 from auditor.reports.common.service_plan import is_complete
 from auditor.reports.common.tiers import Tier, Tiers
@@ -34,6 +38,22 @@ _ONE_JOB = re.compile(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
 _SENTENCE_START = re.compile(r"(?<=\.)\s+(?=[A-Z])")
 _THIRD_PARTY = "An action's owner can change production"
 """Why a finding of low severity is among the first."""
+
+
+class Group(IntEnum):
+    """The kinds of problems, in their order."""
+
+    PATH = 1
+    """Unreviewed code runs, or a proven path needs too few people. A repository's further paths are `SPECIFIC`, unless
+    they admit outsiders."""
+    SPECIFIC = 2
+    """A specific line or setting is wrong."""
+    MISSING = 3
+    """A safeguard is absent altogether. The table of services already shows most of these."""
+    MINOR = 4
+    """The severity is low."""
+    GUESS = 5
+    """The problem exists only if an assumed job deploys production."""
 
 
 class Problem(Struct):
@@ -73,6 +93,38 @@ class Problem(Struct):
     """The separate edits, if there are several. The first one provides `result`, `finding` and `example`."""
     with_other_causes: list[Result] = []
     """Those of `results` that count the people of a service which has other paths too."""
+    group: Group = Group.SPECIFIC
+    path: ProductionPath | None = None
+    """The proven path to production that the fix closes. None if an earlier step of the plan names this path."""
+    path_message: str = ""
+    """Who can take `path`, and how."""
+    assumed_jobs: list[str] = []
+    """IDs of the jobs that must deploy production for `message` to hold, although this is not proven."""
+
+    @property
+    def message(self) -> str:
+        """Return what is wrong. All formats for people show this sentence after the number."""
+        text = self.path_message or one_line(self.finding.message) or f"{self.title}."
+        return add_condition(shorten_digests(text), self.assumed_jobs)
+
+    @property
+    def first_edit(self) -> Problem:
+        """Return the part that provides the message."""
+        return self.parts[0] if self.parts else self
+
+    @property
+    def short_fix(self) -> str:
+        """Return the first sentence of the first fix."""
+        return split_sentences(without_count(self.first_edit.fix))[0]
+
+    @property
+    def other_places(self) -> list[Finding]:
+        """Return the first finding of each further resource that needs the first fix at another location."""
+        results = (each for each in self.first_edit.results if each.control == self.result.control != PEOPLE_CONTROL)
+        others = (each.findings[0] for each in results if each.findings and each.key != self.result.key)
+        by_place = {(finding.at, finding.object_id): finding for finding in others}
+        by_place.pop((self.finding.at, self.finding.object_id), None)
+        return list(by_place.values())
 
     @property
     def own_results(self) -> list[Result]:
@@ -86,8 +138,8 @@ class Problem(Struct):
 
     @property
     def is_guess(self) -> bool:
-        """Return whether the finding in the title holds only if an assumed job deploys production."""
-        return bool(self.result.assumed_jobs)
+        """Return whether the message holds only if an assumed job deploys production."""
+        return bool(self.assumed_jobs)
 
     @property
     def enforced(self) -> bool:
@@ -116,6 +168,16 @@ class Names:
             name: one_line(ending if endings[ending := name.rpartition("/")[2]] == 1 else name)
             for name in (repositories if len(repositories) > 1 else ())
         }
+        table = readiness_of(report)
+        self._labels = name_rows(table)
+        self._services = group_by(list_services(table), lambda row: row.counted)
+
+    def deployed_from(self, repository: str) -> str:
+        """Return "`pay`" for the only service that a repository can change, or else "from `repository`"."""
+        rows = self._services.get(repository, [])
+        if len(rows) == 1:
+            return f"`{self._labels[rows[0].name].removesuffix(ASSUMED)}`"
+        return f"from `{self._repositories.get(repository) or one_line(repository)}`"
 
     @staticmethod
     def within(result: Result) -> str:
@@ -202,7 +264,8 @@ def _describe(report: Report, tiers: Tiers, names: Names, group: _Part) -> Probl
     control = report.controls[result.control]
     # The title is the risk of the first message that has one, so the location and the first fix are of this message.
     findings = sorted(
-        result.findings, key=lambda each: (not each.unaccepted, is_missing(each.plan_limit), not each.risk)
+        result.findings,
+        key=lambda each: (not each.unaccepted, is_missing(each.plan_limit), bool(each.missing), not each.risk),
     )
     findings = findings or [Finding(message="", at=At(source=""))]
     limited = dict.fromkeys((_plain_fix(each) or control.remediation, each.plan_limit) for each in findings)
@@ -234,6 +297,7 @@ def _describe(report: Report, tiers: Tiers, names: Names, group: _Part) -> Probl
         example=_with_other_jobs(report, example, findings[0].at, group),
         effect="",
         results=group.results,
+        assumed_jobs=result.assumed_jobs or [],
     )
 
 

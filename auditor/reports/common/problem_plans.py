@@ -6,7 +6,7 @@ controls often require the same fixes. A *part* is a `Problem` record for one ed
 
 For example, one person can deploy, and the plan has two fixes: require a pull request, and require 2 approvals for the
 job. If two other findings require these fixes, their parts become steps 1 and 2, and the people finding joins the
-first. That problem then has the effect "With fix 2, a change needs 2 people." If no other finding requires a fix, the
+first. Its effect is then "With the fix of problem 2, a change needs 2 people." If no other finding requires a fix, the
 part of the people finding keeps it.
 
 The parts are changed in place, in two phases:
@@ -27,7 +27,7 @@ from auditor.model.facts.services import ProductionPath, ProvenFix, Service
 from auditor.model.ids import join_id
 from auditor.model.record import group_by
 from auditor.model.report import Report
-from auditor.reports.common import same_fix, service_plan, services
+from auditor.reports.common import same_fix, service_plan, services, who
 from auditor.reports.common.assumptions import add_condition
 from auditor.reports.common.problem_parts import Names, Problem, join_fixes
 from auditor.reports.common.stages import stages
@@ -82,6 +82,7 @@ class MatchedPlan:
             self._move_people_finding()
         elif service.paths:
             self._describe_people_part()
+        self._state_paths()
 
     def annotate_problems(self, problems_by_id: Mapping[str, Problem]) -> None:
         """State the effect of the plan in each of its problems, which must have their numbers."""
@@ -157,8 +158,8 @@ class MatchedPlan:
         closing_parts = (part for part in self.parts if self._closes_any(part, service.paths[:1]))
         part = next(closing_parts, self.parts[0])
         if part.result.control == "branches.no_bypass" and service.paths[0].entry == "bypass":
-            who = stages(service.paths[0], service)[0].title
-            risk = f"{who} can bypass the rules of a production branch"
+            people = stages(service.paths[0], service)[0].title
+            risk = f"{people} can bypass the rules of a production branch"
             part.title = self._names.title(risk, self._names.within(part.result), self.people_part.result.container)
         if same_fix.is_open_to_outsiders(part.result) and service.open_paths:
             self._describe_outsiders(part)
@@ -212,6 +213,26 @@ class MatchedPlan:
             part.fix, part.plan_limit = join_fixes([(one_line(fix.text), fix.plan_limit) for fix in fixes])
             part.finding = replace(part.finding, at=fixes[0].at)
 
+    def _state_paths(self) -> None:
+        """Let each part state who can take the path that it closes, unless an earlier part has stated this."""
+        service = self._service
+        required, messages = services.minimum(self._report), set()
+        for part in self.parts if service.paths else ():
+            path = self._find_closed_path(part)
+            message = who.state(path, self._names.deployed_from(self._service_name))
+            is_too_cheap = 0 < path.most < required or path in service.open_paths
+            if is_too_cheap and message not in messages:
+                messages.add(message)
+                part.path, part.path_message = path, message
+                part.assumed_jobs = self._list_assumed_jobs(path) or part.assumed_jobs
+
+    def _list_assumed_jobs(self, path: ProductionPath) -> list[str]:
+        """Return the IDs of the jobs that a path needs, and that are only assumed to deploy production."""
+        result = self.people_part.result
+        if path.name in self._service.assumed_jobs:
+            return [join_id(result.container, path.name)]
+        return result.assumed_jobs or []
+
     def _find_closed_path(self, part: Problem) -> ProductionPath:
         """Return the proven path that the first fix of a part closes, or else the path with the fewest people."""
         paths, fixes = self._service.paths, self._get_fixes(part)
@@ -228,13 +249,13 @@ class MatchedPlan:
     def _build_title(self, path: ProductionPath) -> str:
         """Return a title such as "One person can change production through `main/deploy`"."""
         if path.actor == "third_party":
-            who = "A third party"
+            people = "A third party"
         elif path.outsider:
-            who = path.outsider
+            people = path.outsider
         elif path.most == 1:
-            who = "One person"
+            people = "One person"
         else:
-            who = services.describe_people(path.most)
+            people = services.describe_people(path.most)
 
         is_job_assumed = path.name in self._service.assumed_jobs
         if path.actor == "machine":
@@ -246,10 +267,8 @@ class MatchedPlan:
         else:
             how = f"through `{path.name}`"
 
-        result = self.people_part.result
-        assumed_jobs = [join_id(result.container, path.name)] if is_job_assumed else result.assumed_jobs
-        title = add_condition(one_line(f"{who} can change production {how}"), assumed_jobs or [])
-        return title + self._names.suffix(result.container)
+        title = add_condition(one_line(f"{people} can change production {how}"), self._list_assumed_jobs(path))
+        return title + self._names.suffix(self.people_part.result.container)
 
     def _describe_effect(self, other_numbers: list[int]) -> str:
         """Return what the whole plan achieves. `other_numbers`: the other problems that must be fixed for this."""
@@ -259,19 +278,19 @@ class MatchedPlan:
         if last_fix.least > service.least:
             effect = f"a change needs {services.describe_interval(last_fix.least, last_fix.most)}"
             return f"With {requirements}, {effect}." if requirements else f"Then {effect}."
-        who = "one person" if service.most == 1 else services.describe_people(service.most)
+        people = "one person" if service.most == 1 else services.describe_people(service.most)
         start = f"With {requirements}, this" if requirements else "This"
-        return f"{start} closes every confirmed path that needs only {who}."
+        return f"{start} closes every confirmed path that needs only {people}."
 
     def _name_requirements(self, other_numbers: list[int]) -> str:
-        """Return what else the effect needs, such as "an upgrade and fixes 2 and 3". Empty if there is nothing."""
+        """Return what else the effect needs, such as "an upgrade and the fix of problem 2". Empty if there is nothing."""
         requirements = []
         if any(is_missing(fix.plan_limit) for fix in self._all_fixes):  # the alternatives are not proven
             requirements.append("an upgrade")
         if len(other_numbers) > _MOST_NAMED:
-            requirements.append(plural(len(other_numbers), "other fix", "other fixes"))
+            requirements.append(f"the fixes of {plural(len(other_numbers), 'other problem')}")
         elif other_numbers:
-            noun = inflect(len(other_numbers), "fix", "fixes")
+            noun = inflect(len(other_numbers), "the fix of problem", "the fixes of problems")
             requirements.append(f"{noun} {join_words([str(number) for number in other_numbers])}")
         return " and ".join(requirements)
 

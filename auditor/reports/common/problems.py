@@ -9,14 +9,15 @@ edit that it needs. A part is a `Problem` record too, so a problem with one edit
 1. Group the findings by cause (`same_fix`), and word each part (`problem_parts`).
 2. Match the parts with the *plan* of each service (`problem_plans`). A plan contains the fixes after which a change
    to production needs the required number of people.
-3. Join the parts into problems, and sort these. Unreviewed content that already runs is first, and the steps of the
-   plans follow. The others are sorted by severity, and then by *tier*: how directly they let someone change production.
+3. Join the parts into problems, and sort these once for all formats: by `Group`, by severity, and then by *tier*,
+   which is how directly they let someone change production.
 4. Number the problems, and state the effect of each plan, which refers to these numbers.
 
 A problem is *enforced* if its findings can affect the exit code. The others are *advice*, and follow the enforced ones.
 """
 
 from collections.abc import Iterable, Mapping
+from operator import itemgetter
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -24,11 +25,12 @@ from msgspec.structs import replace
 from auditor.analysis.joined_findings import join_sides
 from auditor.analysis.plan_limits import is_missing
 from auditor.analysis.postponed import find_omitted_controls
+from auditor.analysis.regressions import select_severe
 from auditor.model.control import SEVERITIES, Key
 from auditor.model.report import ProblemEdit, ProblemLine, Report, Result
 from auditor.reports.common import same_fix, shared
 from auditor.reports.common.baseline import mark_existing
-from auditor.reports.common.problem_parts import Names, Problem, join_parts, list_parts
+from auditor.reports.common.problem_parts import Group, Names, Problem, join_parts, list_parts
 from auditor.reports.common.problem_plans import MatchedPlan, match_plans
 from auditor.reports.common.tiers import Tiers
 
@@ -91,6 +93,7 @@ def list_lines(report: Report) -> list[ProblemLine]:
             severity=problem.severity,
             enforced=problem.enforced,
             title=problem.title,
+            message=problem.message,
             fix=problem.fix,
             effect=problem.effect,
             steps=problem.steps,
@@ -133,24 +136,25 @@ class _Urgency(Struct, frozen=True, order=True, kw_only=True):
     """The sort criteria of a part that outrank the severity. Lower values are first, so False precedes True."""
 
     is_advice: bool
+    is_tolerated: bool
+    """Whether the run fails only for regressions, and the part has none."""
+    group: Group
+    needs_access: bool
+    """False if people without write access can take its path."""
     is_only_a_risk: bool
     """False if the finding proves that production already runs unreviewed content."""
-    plan_position: int
-    """Position among the steps of all plans. Parts that belong to no plan share the last position."""
-    is_not_whole_plan: bool
-    """False for a problem of a cluster whose fix is the whole plan of some services. It follows the other plans."""
 
 
 class _Importance(Struct, frozen=True, order=True, kw_only=True):
     """The sort criteria of a part that decide between problems of equal severity. Lower values are first."""
 
+    plan_position: int
+    """Position among the steps of all plans. Parts that belong to no plan share the last position."""
     tier_position: int
     is_not_critical: bool
     weight_in_tier: _Weight
     negated_result_count: int
     """A part that resolves more findings is earlier."""
-    depends_on_assumed_job: bool
-    """Whether the finding holds only if a job deploys production, which is not proven."""
 
 
 class _Order:
@@ -162,6 +166,8 @@ class _Order:
         self._weights = weights
         planned_parts = [part for plan in plans for part in plan.parts]
         self._plan_positions = {part.result.key: position for position, part in enumerate(planned_parts)}
+        self._first_steps = {plan.parts[0].result.key for plan in plans}
+        self._regressions = select_severe(report)
 
     def sort_parts(self, parts: list[Problem]) -> list[Problem]:
         """Return the parts of one problem. Those that cannot be made yet are last."""
@@ -172,36 +178,64 @@ class _Order:
             waits_for_other_part = bool(earlier_controls) and any(
                 other.result.control in earlier_controls for other in parts
             )
-            return needs_github_upgrade, waits_for_other_part, self._rank_part(part)
+            urgency, importance = self._rank_part(part)
+            # The steps of a plan stay in their safe order.
+            return (
+                needs_github_upgrade,
+                waits_for_other_part,
+                part.is_guess,
+                importance.plan_position,
+                urgency,
+                importance,
+            )
 
         return sorted(parts, key=rank)
 
     def sort_problems(self, problems: list[Problem]) -> list[Problem]:
-        """Return the problems, each in the position of its most important part."""
+        """Return the problems, each in the position of the part that provides its message."""
 
-        def rank(problem: Problem) -> tuple[object, ...]:
-            urgency, importance = min(map(self._rank_part, problem.parts or [problem]))
-            highest_severity_first = -SEVERITIES.index(problem.severity)
-            return urgency, highest_severity_first, importance
+        def rank(problem: Problem) -> tuple[_Urgency, int, _Importance]:
+            urgency, importance = self._rank_part(problem)
+            return urgency, -SEVERITIES.index(problem.severity), importance
 
-        return sorted(problems, key=rank)
+        # Within a group, a repeated line or message is last. So is a repeated family among equally severe problems.
+        seen: set[object] = set()
+        ranked = []
+        for (urgency, severity, _), problem in sorted(((rank(each), each) for each in problems), key=itemgetter(0)):
+            problem.group = urgency.group
+            family, at = self._report.controls[problem.result.control].family, problem.finding.at
+            traits = {(at.source, at.line), problem.message}
+            repeats_family = family in seen and problem.group != Group.PATH
+            ranked.append(((urgency, not seen.isdisjoint(traits), severity, repeats_family), problem))
+            seen |= {family, *traits}
+        return [problem for _, problem in sorted(ranked, key=itemgetter(0))]
+
+    def _find_group(self, part: Problem) -> Group:
+        if part.is_guess:
+            return Group.GUESS
+        if part.tier in ("unreviewed", "outsider") or part.result.key in self._first_steps or part.is_whole_plan:
+            return Group.PATH
+        if part.severity == "low":
+            return Group.MINOR
+        return Group.MISSING if part.finding.missing and not part.steps else Group.SPECIFIC
 
     def _rank_part(self, part: Problem) -> tuple[_Urgency, _Importance]:
-        """Return the sort key of a part."""
+        """Return the sort key of a part, or of a whole problem."""
         key = part.result.key
         urgency = _Urgency(
             is_advice=not part.enforced,
+            is_tolerated=not any(result.key in self._regressions for result in part.results),
+            group=self._find_group(part),
+            needs_access=part.tier != "outsider",
             is_only_a_risk=part.tier != "unreviewed",
-            plan_position=self._plan_positions.get(key, len(self._plan_positions)),
-            is_not_whole_plan=not part.is_whole_plan,
         )
         importance = _Importance(
+            plan_position=self._plan_positions.get(key, len(self._plan_positions)),
             # A plan can change the tier of a part, so this replaces the tier at the start of the weight.
             tier_position=self._tiers.position(part.tier, part.result),
             is_not_critical=part.severity != "critical",
             weight_in_tier=self._weights[key][1:],
             negated_result_count=-len(part.results),
-            depends_on_assumed_job=bool(part.result.assumed_jobs),
         )
         return urgency, importance
 

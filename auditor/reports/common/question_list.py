@@ -1,15 +1,12 @@
-"""Word the questions of a report for people, and select those for a summary. All formats share these entries.
+"""Word the questions of a report for people. All formats share these entries.
 
 A *question* is something that the evidence does not settle, such as a setting that the token cannot read. Its state is
 `open` (results are unknown), `assumed` (results can pass) or `confirmed` (two people have confirmed the safe answer).
 Its ID has the form `CONTAINER#TOPIC`, where the container is a repository, a cluster or `organization`.
 
 `list_entries` returns an `Entry` for each question: a label such as `Q1`, the text, the location and the best answer.
-It rewords a few entries that help to set up the audit, and marks them as *essential*. Formats then shorten this list:
-
-- `join_for_owner` and `merge_repeated` replace similar entries with one.
-- `select_open` and `select_settled` choose the entries for a summary.
-- `count_open` and `count_settled` return the totals, such as "2 open questions affect 42 results".
+It rewords a few entries that help to set up the audit. `merge_repeated` replaces similar entries with one, and
+`count_open` and `count_settled` return the totals, such as "2 open questions affect 42 results".
 
 A *service* is a repository that changes production. `services` in auditor.yaml declares how it is deployed. Without a
 declaration, jobs can be *assumed* to deploy it, and other systems can be *observed* in GitHub's deployment records.
@@ -24,11 +21,9 @@ from typing import NamedTuple
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.questions.commands import REFRESH, find_audit_commands
 from auditor.analysis.questions.identities import ASSUMED_PRODUCTION, UNLISTED, is_about_role, shorten_id
 from auditor.analysis.saved_commands import list_answers
 from auditor.analysis.scope.entry_lines import format_setting, keep_declarations, list_as_entry, place_entry
-from auditor.model.evidence import DECLARED_EFFECT
 from auditor.model.facts.services import UNKNOWN_PATH, OtherSystem
 from auditor.model.ids import join_id, parent_of
 from auditor.model.place import At
@@ -46,20 +41,13 @@ _STATE_LABELS: dict[QuestionState, str] = {
     "confirmed": "Confirmed as safe, not proven",
     "assumed": "Assumed",
 }
-_GATE_BYPASS_CONTROL = "duties.no_gate_bypass"
 _MOST_ALIKE = 5
 """Number of similar entries that are still listed separately."""
 _MOST_SERVICES = 5
 """Number of services for which a summary counts the assumptions."""
-_MOST_DENIED_TYPES = 3
-"""Number of resource types that an entry about the permissions in a cluster names."""
 _MOST_SIMILAR_LABELS = 3
 _MOST_DEPLOYERS = 2
 """Number of jobs or systems that a proposed declaration names."""
-_DESCRIBED_EFFECT = join_id(ORGANIZATION, f"assumption/{DECLARED_EFFECT}/")
-"""Beginning of the IDs of assumptions that a declared effect of a step is correct."""
-_COVERAGE = tuple(join_id(ORGANIZATION, f"{name}/") for name in ("source", "assumption", "unsupported", "coverage"))
-"""Beginnings of the IDs of assumptions about what the audit covers. A summary states these in fewer words."""
 
 
 class Entry(Struct, frozen=True, kw_only=True):
@@ -72,7 +60,7 @@ class Entry(Struct, frozen=True, kw_only=True):
     state: QuestionState = "open"
     text: str
     detail: str = ""
-    """The text of the question, if `text` replaces it. A summary omits it."""
+    """The text of the question, if `text` replaces it."""
     location: str = ""
     """File and line, or page. Without one, it is the repository, unless this is obvious."""
     is_command: bool = False
@@ -88,14 +76,10 @@ class Entry(Struct, frozen=True, kw_only=True):
     """Services whose number of people depends on the question."""
     others: Sequence[str] = ()
     """Labels of similar questions that the entry stands for."""
-    is_essential: bool = False
-    """Whether a summary shows it even beside findings."""
     is_setup: bool = False
-    """Whether it is an error in auditor.yaml, or states how to give the audit access. The first screen always has it."""
+    """Whether it is an error in auditor.yaml, or in the role of the audit in a cluster."""
     is_entry: bool = False
     """Whether `example` is an entry of `services` in auditor.yaml."""
-    commands: str = ""
-    """If only a token with more permissions answers the question: how a person audits with such a token."""
 
     @property
     def short_id(self) -> str:
@@ -107,11 +91,6 @@ class Entry(Struct, frozen=True, kw_only=True):
         """Return the label, with the state unless the question is open."""
         title = f"{self.label} {_STATE_LABELS[self.state]}".strip()
         return f"{title}:" if title else "?"
-
-    @property
-    def is_about_jobs(self) -> bool:
-        """Return whether it assumes what a job does, which any result about this job depends on."""
-        return self.id.endswith((ASSUMED_PRODUCTION, f"#{UNLISTED}")) or self.id.startswith(_DESCRIBED_EFFECT)
 
     @property
     def count(self) -> int:
@@ -133,22 +112,20 @@ class Entry(Struct, frozen=True, kw_only=True):
 
 
 def list_entries(report: Report) -> list[Entry]:
-    """Return an entry for each question, and for each finding of a change outside the known paths."""
+    """Return an entry for each question."""
     setup_errors = _find_setup_errors(report)
     entries = [_build_entry(report, label, question, setup_errors) for label, question in questions.list_due(report)]
-    entries = _highlight_cluster_permissions(report, entries)
     entries = _highlight_missing_token(report, entries)
-    entries = _propose_declaration(report, entries)
-    return [*_list_unknown_paths(report), *entries]
+    return _propose_declaration(report, entries)
 
 
 def _find_setup_errors(report: Report) -> set[str]:
     """Return the reasons of the gaps about entries of `services`, and about deployment records without a path.
 
-    The question about such a gap has the reason as its text.
+    These also include what the audit's role in a cluster cannot list. The question about such a gap has its text.
     """
     unexplained_services = _find_unexplained_services(report)
-    reasons = set()
+    reasons = {gap.topic.text for gap in report.gaps if gap.topic and is_about_role(gap.topic.part_of or "")}
     for gap in report.gaps:
         if gap.kind not in ("service", "service.exact"):
             continue
@@ -172,15 +149,12 @@ def _find_unexplained_services(report: Report) -> set[str]:
 def _build_entry(report: Report, label: str, question: Question, setup_errors: set[str]) -> Entry:
     """Return the entry of one question."""
     answer = _choose_answer(report, question)
-    is_setup_error = question.text in setup_errors
     if question.at is None:
         location, url, is_command = _name_container(report, question), "", False
     else:
         location = shared.evidence_location(report, question.at)
         url = shared.page_url(report, question.at)
         is_command = _is_location_a_command(report, question.at)
-    # `saved_as` is set if a job has saved this audit. Its printed commands use that run instead of a new audit.
-    confirms_saved_audit = bool(report.saved_as) and answer.type == "confirmation"
     return Entry(
         label=label,
         id=one_line(question.id),
@@ -193,10 +167,8 @@ def _build_entry(report: Report, label: str, question: Question, setup_errors: s
         example=escape_controls(answer.example),
         results=question.results,
         services=question.services,
-        is_essential=is_setup_error or question.id.endswith("#other-system"),
-        is_setup=is_setup_error,
+        is_setup=question.state == "open" and question.text in setup_errors,
         is_entry="#unsupported/" in question.id and bool(answer.example),
-        commands="" if confirms_saved_audit else _find_token_commands(question),
     )
 
 
@@ -230,37 +202,6 @@ def _is_location_a_command(report: Report, at: At) -> bool:
     return " " in locations.live_location(report.sources[at.source])
 
 
-def _find_token_commands(question: Question) -> str:
-    """Return the commands that read what an open question lacks, if no edit, source or declaration answers it."""
-    if question.state != "open":
-        return ""
-    if any(answer.type not in ("permission", "confirmation") for answer in question.answers):
-        return ""
-    for answer in question.answers:
-        if commands := find_audit_commands(one_line(answer.text)):
-            return commands
-    return ""
-
-
-def _highlight_cluster_permissions(report: Report, entries: list[Entry]) -> list[Entry]:
-    """Mark the open questions about resources that the audit's role in a cluster cannot list as essential."""
-    role_texts = {
-        one_line(gap.topic.text) for gap in report.gaps if gap.topic and is_about_role(gap.topic.part_of or "")
-    }
-
-    def highlight(entry: Entry) -> Entry:
-        if entry.state != "open" or entry.text not in role_texts:
-            return entry
-        # The text ends with a list, such as ": a, b and c." A long list moves to `detail`.
-        introduction, _, listed = entry.text.rpartition(": ")
-        denied_types = listed.removesuffix(".").replace(" and ", ", ").split(", ")
-        if len(denied_types) > _MOST_DENIED_TYPES:
-            entry = replace(entry, text=f"{introduction}.", detail=f"They are {listed}")
-        return replace(entry, is_essential=True, is_setup=True, location="", url="")
-
-    return [highlight(entry) for entry in entries]
-
-
 def _highlight_missing_token(report: Report, entries: list[Entry]) -> list[Entry]:
     """If the settings on GitHub were not read, state the consequence in the first entry that a token answers.
 
@@ -289,8 +230,6 @@ def _highlight_missing_token(report: Report, entries: list[Entry]) -> list[Entry
         url="",
         instruction=instruction,
         example="",
-        is_essential=True,
-        is_setup=True,
     )
     return _replace_entry(entries, original, highlighted) if original.id else [highlighted, *entries]
 
@@ -337,7 +276,6 @@ def _propose_declaration(report: Report, entries: list[Entry]) -> list[Entry]:
         detail=original.text,
         instruction=proposal.instruction,
         example=one_line(proposal.line),
-        is_essential=True,
         is_entry=True,
     )
     return _replace_entry(entries, original, proposed) if original.id else [*entries, proposed]
@@ -382,49 +320,7 @@ def _propose_assumed_jobs(report: Report, row: services.Row, entries: list[Entry
     )
 
 
-def _list_unknown_paths(report: Report) -> list[Entry]:
-    """Return an entry for each finding about a deployment outside the known paths, unless a question covers it.
-
-    If the number of people is `exact`, it is proven to be too low. The service then has no gap, and so no question.
-    """
-    exact_services = {name for name in _find_unexplained_services(report) if report.services[name].exact}
-    if not exact_services:
-        return []
-    locations_by_message = {}
-    for result in report.results:
-        is_bypass = result.control == _GATE_BYPASS_CONTROL and result.status == "fail"
-        if is_bypass and result.container in exact_services and result.findings:
-            finding = result.findings[0]
-            locations_by_message[one_line(finding.message)] = shared.location(report, finding)
-    return [
-        Entry(label="Finding", text=message, location=location, is_essential=True)
-        for message, location in locations_by_message.items()
-    ]
-
-
 # Shorten a list of entries
-
-
-def join_for_owner(entries: Sequence[Entry]) -> list[Entry]:
-    """Return the entries with one line for all questions that only a better token answers, if there are several."""
-    token_entries = [entry for entry in entries if entry.commands and not entry.is_essential]
-    if len(token_entries) < 2:
-        return list(entries)
-    commands = max((entry.commands for entry in token_entries), key=len)
-    if REFRESH in commands:  # only the commands for an owner of the organization contain it
-        role, person = "owner", "an owner"
-    else:
-        role, person = "administrator", "an administrator of the repository"
-    joined = Entry(
-        label="",
-        text=f"An {role}'s token can answer {plural(len(token_entries), 'question')}.",
-        instruction=f"Ask {person} to run {commands}.",
-        results=sorted({index for entry in token_entries for index in entry.results}),
-        services=sorted({name for entry in token_entries for name in entry.services}),
-    )
-    first, *others = token_entries
-    dropped_labels = {entry.label for entry in others}
-    return _replace_entry([entry for entry in entries if entry.label not in dropped_labels], first, joined)
 
 
 def merge_repeated(entries: Sequence[Entry]) -> list[Entry]:
@@ -441,57 +337,10 @@ def merge_repeated(entries: Sequence[Entry]) -> list[Entry]:
     return merged
 
 
-def select_open(entries: Sequence[Entry], most: int) -> list[Entry]:
-    """Return the open questions for a summary: at most `most` essential ones, then at most `most` others.
-
-    Questions with the same answer are one entry.
-    """
-
-    def identify_answer(entry: Entry) -> str:
-        answer = entry.instruction + entry.example
-        return repeated.without_names(answer or entry.text, entry.id)
-
-    open_entries = (
-        entry for entry in entries if entry.state == "open" and entry.id != join_id(ORGANIZATION, "production")
-    )
-    merged = [_merge(similar) for similar in group_by(open_entries, identify_answer).values()]
-    essential = [entry for entry in merged if entry.is_essential]
-    others = [entry for entry in merged if not entry.is_essential]
-    return essential[:most] + others[:most]
-
-
-def select_settled(entries: Sequence[Entry], rows: Sequence[services.Row], most: int) -> list[Entry]:
-    """Return at most `most` confirmations and assumptions that a summary names, the most important first."""
-    passing_services = {row.name for row in rows if row.is_met}
-    proposed_services = {name for entry in entries if entry.is_essential and entry.is_entry for name in entry.services}
-
-    def is_shown(entry: Entry) -> bool:
-        if entry.state == "open":
-            return False
-        if entry.id.startswith(_COVERAGE) and not (entry.is_entry or entry.is_about_jobs):
-            return False
-        if entry.is_essential:
-            return True
-        if entry.id.endswith(ASSUMED_PRODUCTION) and not proposed_services.isdisjoint(entry.services):
-            return False  # the proposed declaration already covers this service
-        if entry.is_about_jobs or not entry.services:
-            return True
-        return not passing_services.isdisjoint(entry.services)  # it supports a number of people that is high enough
-
-    def rank(entry: Entry) -> list[bool]:
-        criteria = [entry.is_essential, entry.is_entry, entry.is_about_jobs, bool(entry.services)]
-        return [not criterion for criterion in criteria]  # False is sorted first
-
-    shown = sorted(filter(is_shown, entries), key=rank)
-    merged = [_merge(similar) for similar in group_by(shown, lambda entry: entry.text).values()]
-    return merged[:most]
-
-
 def _merge(similar: Sequence[Entry]) -> Entry:
-    """Return the first essential entry, or else the first, with the results and the labels of the others."""
-    main = next((entry for entry in similar if entry.is_essential), similar[0])
+    """Return the first entry with the results and the labels of the others."""
     results = sorted({index for entry in similar for index in entry.results})
-    return replace(main, results=results, others=[entry.label for entry in similar if entry is not main])
+    return replace(similar[0], results=results, others=[entry.label for entry in similar[1:]])
 
 
 # Count the questions

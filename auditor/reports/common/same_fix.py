@@ -128,11 +128,10 @@ def find_underlying_findings(report: Report, results: list[Result]) -> dict[Key,
 
 
 def _find_behind_people(report: Report, results: list[Result]) -> dict[Key, Key]:
-    """Return for each finding about the number of people the finding of a running cluster whose fix is the whole plan
-    of the service. One binding can be the cause for all services."""
-    live = (each for each in results if each.aspect == "implementation")
+    """Return for each finding about the number of people the finding of a cluster whose fix is the whole plan of the
+    service. One binding can be the cause for all services."""
     of_clusters = group_by(
-        (each for each in live if report.containers.get(each.container) == "cluster"),
+        (each for each in results if report.containers.get(each.container) == "cluster"),
         lambda each: (each.control, each.enforced),
     )
     found = {}

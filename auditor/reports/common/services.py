@@ -56,11 +56,6 @@ class Row(Struct, frozen=True):
     """The bots whose updates are an exception to the number."""
 
     @property
-    def has_exception(self) -> bool:
-        """Return whether the service needs enough people, except for an accepted bypass or automatic updates."""
-        return self.is_met and bool(self.result.accepted_bypass or self.update_bots)
-
-    @property
     def is_met(self) -> bool:
         """Return whether the service needs enough people, according to evidence or confirmations. An accepted
         bypass can be an exception."""

@@ -206,6 +206,13 @@ def location(report: Report, finding: Finding) -> str:
     return evidence_location(report, finding.at, finding.object_id)
 
 
+def name_location(report: Report, finding: Finding) -> str:
+    """Return `location`, but name an object of a cluster instead of the command that shows it."""
+    source = report.sources.get(finding.at.source)
+    name = locations.name_object(source, finding.object_id) if source and not page_url(report, finding.at) else ""
+    return one_line(name) or location(report, finding) or "the audit"
+
+
 def evidence_location(report: Report, at: At, object_id: str = "") -> str:
     """Return where people can see evidence, like `location`. Without a page and a command, return the recorded
     response."""

@@ -330,6 +330,13 @@ def audited_name(report: Report) -> str:
     return ORGANIZATION
 
 
+def has_repository(report: Report) -> bool:
+    """Return whether anything of a repository was read. An empty folder is a repository without evidence."""
+    repositories = {name for name, kind in report.containers.items() if kind == "repository"}
+    is_read = any(source.kind == "file" and source.sha256 for source in report.sources.values())
+    return bool(repositories) and (is_read or any(result.container in repositories for result in report.results))
+
+
 def list_clusters(report: Report) -> list[str]:
     """Return the names of the clusters."""
     return [name for name, kind in report.containers.items() if kind == "cluster"]

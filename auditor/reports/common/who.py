@@ -2,7 +2,7 @@
 
 from auditor.model.facts.services import PathPeople, ProductionPath
 from auditor.reports.common.words import one_line
-from auditor.words import and_more, join_words, plural
+from auditor.words import and_more, capitalize, join_words, plural
 
 
 def describe(path: ProductionPath) -> str:
@@ -16,6 +16,16 @@ def describe(path: ProductionPath) -> str:
     return name_people(path) + method + rest if path.most else ""
 
 
+def state(path: ProductionPath, what: str) -> str:
+    """Return "`ada` or `sam` can deploy `pay` alone, by skipping the review as an administrator." for a proven path.
+    `what` follows the verb."""
+    method = f", by {one_line(path.method)}" if path.method else ""
+    if path.most > 1 or path.actor in ("outsider", "third_party"):
+        return f"{capitalize(name_people(path))} can deploy {what}{method}."
+    people = name_any(path.alone, "`") if path.alone else "one person"
+    return f"{capitalize(people)} can deploy {what} alone{method}."
+
+
 def name_people(path: ProductionPath) -> str:
     """Return the beginning of `describe` for a proven path, such as "anyone on GitHub" or "2 people together"."""
     if path.actor in ("outsider", "third_party"):
@@ -27,9 +37,9 @@ def name_people(path: ProductionPath) -> str:
     return f"{name_any(path.alone) if path.alone else 'one person'} alone"
 
 
-def name_any(people: PathPeople) -> str:
+def name_any(people: PathPeople, quote: str = "") -> str:
     """Return "ada or sam", "any of 8 writers (ada, ben and 6 more)" or, if no name was read, "any writer"."""
-    names = [*map(one_line, people.names)]
+    names = [f"{quote}{one_line(name)}{quote}" for name in people.names]
     if people.incomplete:
         examples = f" (such as {join_words(names[:2], 'or')})" if names else ""
         if people.any_writer or people.count == len(names):

@@ -17,6 +17,7 @@ from auditor.model.report import Report
 from auditor.reports.common import (
     assumptions,
     changes,
+    headings,
     imported,
     no_production,
     outline,
@@ -31,11 +32,14 @@ from auditor.reports.common import (
 from auditor.reports.common.answer import answer, totals
 from auditor.reports.common.baseline import list_notices
 from auditor.reports.common.presentations import Presentation
+from auditor.reports.common.priorities import Commands, find_next
+from auditor.reports.common.problems import list_problems
 from auditor.reports.common.question_list import Entry
 from auditor.reports.common.questions import ALWAYS_ASSUMED
 from auditor.reports.common.readiness import containers
 from auditor.reports.common.register import months
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
+from auditor.reports.common.unread import list_unread
 from auditor.reports.common.words import (
     ALL_STATUSES,
     ASPECT_NAMES,
@@ -75,8 +79,6 @@ SERVICE_ROWS = 5
 """Number of entries about services that a list shows at first."""
 TABLE_ROWS = 8
 """Number of rows that the table of services shows at first. They fit on a screen of 1440 by 900 pixels."""
-OPEN_QUESTIONS = 2
-"""Number of open questions that the page shows at first, apart from essential ones, unless findings fail the run."""
 
 
 def render(report: Report) -> str:
@@ -96,7 +98,7 @@ def pieces(report: Report) -> Iterator[str]:
     controls = pages.control_sections(report)
     service_rows = services.rows(report)
     entries = question_list.list_entries(report)
-    problems = fixes.arrange(report)
+    problems, all_problems, unread = fixes.arrange(report), list_problems(report), list_unread(report)
     table = ReadinessTable(report, service_rows, problems.of_result)
     affected = AffectedRows(report, [line.row for line in table.lines])
     page = _environment(report).get_template("page.html.j2")
@@ -122,7 +124,7 @@ def pieces(report: Report) -> Iterator[str]:
         register=[months.cells(month) for month in report.history.register or []] if report.history else [],
         sections=view.sections(report),
         services=service_rows,
-        questions=list(_group_questions(entries, 0 if report.exit_code == 1 else OPEN_QUESTIONS)),
+        questions=list(_group_questions(entries)),
         unapplied=unapplied.describe_unreported(report),
         question_counts=[question_list.count_open(report), question_list.count_settled(report, service_rows)],
         required=services.minimum(report),
@@ -130,6 +132,9 @@ def pieces(report: Report) -> Iterator[str]:
         linked_controls={page.control.id for page in controls},
         groups=pages.chapters(report, controls),
         problems=problems,
+        problem_heading=headings.describe_problems(report, all_problems),
+        unread=unread,
+        next_command=find_next(report, all_problems, unread, Commands()),
         ready=table,
         views=list(service_views.list_views(report, table.lines, service_rows, affected.containers)),
         groups_of=affected.format_groups,
@@ -150,15 +155,10 @@ def pieces(report: Report) -> Iterator[str]:
     return written
 
 
-def _group_questions(entries: list[Entry], most: int) -> Iterator[tuple[str, list[Entry], list[Entry]]]:
-    """Yield for each state its title, the entries that are visible at first, and the folded ones."""
+def _group_questions(entries: list[Entry]) -> Iterator[tuple[str, list[Entry]]]:
+    """Yield the title and the entries of each state."""
     for state, same in group_by(entries, lambda entry: entry.state).items():
-        brief = question_list.merge_repeated(question_list.join_for_owner(same))
-        first = brief[:most] if state != "assumed" else []
-        shown = [each for each in brief if each in first or each.is_essential or each.is_entry or not each.label]
-        del shown[SERVICE_ROWS:]
-        folded = [each for each in question_list.merge_repeated(same) if each not in shown]
-        yield question_list.TITLES[state], shown, folded
+        yield question_list.TITLES[state], question_list.merge_repeated(same)
 
 
 def _list_labels(entries: list[Entry]) -> dict[str, list[str]]:

@@ -94,7 +94,7 @@ function textOf(item, parts) {
   return texts.get(item);
 }
 const textOfResult = (item) => textOf(item, ".subject, .msg, .at, .fix p, .fix pre");
-const textOfProblem = (item) => textOf(item, ":is(h3, .message, .at, .key, .todo, pre, .resolved li, .resolved a):not(.own *)");
+const textOfProblem = (item) => textOf(item, ":is(h3, .part summary, .at, .key, .todo, pre, .resolved li, .resolved a):not(.own *)");
 const contains = (text, words) => words.every((word) => text.includes(word));
 
 function filterQuestions(want) {

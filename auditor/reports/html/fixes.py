@@ -55,15 +55,13 @@ class Problems(NamedTuple):
 
 
 def arrange(report: Report) -> Problems:
-    """Return the problems in their order, but begin with the three worst certain ones. The visible ones extend to the
-    last that is critical or a step of a plan, within the rows of a table. The others are loaded on demand.
+    """Return the problems in their order. The visible ones extend to the last that is critical or a step of a plan,
+    within the rows of a table. The others are loaded on demand.
     They include those that repeat a finding in many repositories, because the view of a service needs its own."""
     problems = list_due_problems(report)
     outlines = outline.outline(report, problems)
     listed = [each.problem for each in outlines]
     distinct = {each.number for each in listed}
-    worst = {each.number for each in priorities.select_first([each for each in listed if each.enforced])}
-    listed.sort(key=lambda problem: problem.number not in worst)
     entries = [problem for problem in listed[: pages.ROWS] if problem.enforced]
     needed = (n for n, each in enumerate(entries, 1) if n <= MOST_FIXES or each.effect or each.severity == "critical")
     visible = max(needed, default=0)

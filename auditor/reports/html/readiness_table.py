@@ -8,7 +8,7 @@ from auditor.model.control import Key
 from auditor.model.readiness import MARKS, Mark, ReadinessCell
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import questions, readiness, services, shared
+from auditor.reports.common import headings, questions, readiness, services, shared
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.readiness import layout as readiness_layout
 from auditor.reports.common.readiness.running import Statements
@@ -50,9 +50,7 @@ class ReadinessTable:
             each._replace(label=each.label.removesuffix(readiness.ASSUMED))
             for each in readiness_layout.list_lines(table, readiness_layout.count_people(rows))
         ]
-        self.title = readiness.summarize(table).removesuffix(".") or (
-            readiness.TITLE if self.has_prerequisites else "Services"
-        )
+        self.title = f"Services: {headings.describe_services(report)}"
         self.legend = readiness_layout.list_legend(self.lines)
         self.assumptions = questions.count_basis(report, [row.name for row in rows if row.is_met])[0]
         self.postponed = readiness.describe_postponed(table)

@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from textwrap import indent
 
 from auditor.model.record import group_by
-from auditor.model.report import Report, Result
-from auditor.reports.common import changes, outline, repeated, unapplied, view
+from auditor.model.report import Report, Result, Unread
+from auditor.reports.common import assumptions, changes, outline, repeated, unapplied, unread, view
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.problems import Problem, list_due_problems
 from auditor.reports.common.question_list import TITLES
@@ -60,10 +60,11 @@ def render(report: Report) -> str:
 
 def _sections(report: Report, problems: list[Problem], shown: Shown) -> list[Section]:
     """Return the sections that have entries, without what the visible part shows."""
-    asked = questions.sections(report, shown)
+    asked = questions.sections(report)
     sections = [
         _problem_section(report, "Problems", [problem for problem in problems if problem.enforced], shown),
         Section("Errors", _error_entries(report), count=report.summary.get("error", 0)),
+        Section("Not read", [_unread_entry(each) for each in unread.list_unread(report)]),
         *(section for section in asked if section.title == TITLES["open"]),
         *readiness.sections(report),
         _family_section(report),
@@ -88,6 +89,7 @@ def _scope(report: Report) -> list[str]:
     return [
         f"- {view.describe_containers(report)}, evaluated {settings}. {text(view.verdict(report)[1])}",
         f"- Production: {text(view.production(report))}",
+        *([f"- Not evaluated: {prose(systems)}."] if (systems := assumptions.describe_job_controls(report)) else []),
     ]
 
 
@@ -139,7 +141,10 @@ def _problem(report: Report, listed: outline.Outline, shown: Shown, *, is_brief:
     """Yield an entry for each finding of a problem. It starts with the title, fix and control that are above it."""
     problem = listed.problem
     is_above = (problem.number, problem.fix) in shown
-    above = [f"### {problem.number}. {prose(problem.title)}", f"{outline.describe_size(problem)} · {code(problem.id)}"]
+    above = [
+        f"### {problem.number}. {prose(problem.message)}",
+        f"{outline.describe_size(problem)} · {code(problem.id)}",
+    ]
     above += [text(problem.effect)] if problem.effect and not is_above else []
     for edit, controls in listed.edits:
         if not (is_above and edit.fix in problem.fix):
@@ -150,7 +155,7 @@ def _problem(report: Report, listed: outline.Outline, shown: Shown, *, is_brief:
         for name, groups in controls.items():
             risk = view.headline(report, [same[0] for same in groups])
             control = f"{code(name)} ({report.controls[name].severity})"
-            above.append(control if risk in problem.title else f"{control}: {text(risk)}")
+            above.append(f"{control}: {text(risk)}")
             for same in groups:
                 further = [] if is_brief else outline.take_further_fixes(report, edit, same[0], seen)
                 failure = _brief_failure(report, same[0]) if is_brief else _failure(report, same[0], risk)
@@ -187,6 +192,10 @@ def _failure(report: Report, result: Result, risk: str) -> str:
     lines = [f"- {resource}" + (f": {messages[0]}" if messages else ""), *(f"  - {detail}" for detail in details)]
     lines += services.steps(report, result)
     return "\n".join([*lines, *more_lines(remaining, "  - ", commas=False)])
+
+
+def _unread_entry(entry: Unread) -> str:
+    return f"- {prose(unread.describe(entry))}. {prose(entry.instruction)}".rstrip()
 
 
 def _error_entries(report: Report) -> list[str]:

@@ -36,8 +36,8 @@ _MOST_EXAMPLE_LINES = 8
 _SPARE = 300
 """Number of bytes reserved in each section for its title and the number of entries that are left out."""
 
-type Shown = set[tuple[int | str, str]]
-"""The texts that the visible part has in full, each after the number of its problem or the label of its question."""
+type Shown = set[tuple[int, str]]
+"""The texts that the visible part has in full, each after the number of its problem."""
 
 
 @dataclass

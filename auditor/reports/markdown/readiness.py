@@ -16,16 +16,14 @@ _LONGEST_CELL = 120
 
 
 def summary(report: Report, rows: list[services.Row]) -> list[list[str]]:
-    """Return the paragraphs of the visible part: the table, and a line with its result and legend."""
+    """Return the paragraphs of the visible part: the table, and a line with its notes and legend."""
     found = readiness.readiness_of(report)
     lines = list_lines(found, count_people(rows))
     if not lines:
         texts = readiness.describe_custom_controls(report), readiness.describe_unlisted(found, 1)
         return [[prose(each)] for each in texts if each]
     shown, more = lines[:_MOST_VISIBLE], len(lines) - _MOST_VISIBLE
-    result = readiness.summarize(found)
     notes = [
-        f"**{prose(result)}**" if result else "",
         f"The table omits {plural(more, 'more row')}." if more > 0 else "",
         readiness.describe_postponed(found),
         prose(readiness.describe_custom_controls(report)),

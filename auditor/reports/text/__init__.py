@@ -6,8 +6,9 @@ from typing import TYPE_CHECKING
 
 from auditor.model.report import Report, Result
 from auditor.reports.common.presentations import Presentation
+from auditor.reports.common.priorities import Commands
 from auditor.reports.common.services import Row
-from auditor.reports.text import finding, limits, lines, summary
+from auditor.reports.text import finding, first_screen, lines
 
 if TYPE_CHECKING:
     from rich.console import Console
@@ -17,8 +18,7 @@ presentation = Presentation("marked", previous_run=True)
 
 WIDTH = 100
 """Width of the report in a file."""
-EXPLAIN = "auditor explain"
-"""Command that shows one finding of this report, without the control and the subject."""
+_COMMANDS = Commands()
 
 
 def render(report: Report) -> str:
@@ -34,19 +34,13 @@ def pieces(report: Report) -> Iterator[str]:
 
 
 def show(
-    report: Report,
-    console: Console | lines.PlainOutput,
-    *,
-    verbose: bool = False,
-    explain: str = EXPLAIN,
-    used_rows: int = 0,
+    report: Report, console: Console | lines.PlainOutput, *, verbose: bool = False, commands: Commands = _COMMANDS
 ) -> None:
-    """Print the first screen to the console. `verbose` prints all details. `explain` is the command that shows one
-    finding, without its arguments. `used_rows` is the number of rows that other messages of the command fill."""
+    """Print the first screen to the console. `verbose` prints all details."""
     width = lines.width_of(console)
     comparison = report.comparison
     if verbose:
-        lines.show(_all_lines(report, width, explain), console, width)
+        lines.show(_all_lines(report, width, commands), console, width)
         return
     if comparison is not None and comparison.decides:
         from auditor.reports.text import differences
@@ -55,11 +49,11 @@ def show(
         if not comparison.whole:
             return
         lines.show([lines.EMPTY], console, width)
-    width = min(width, WIDTH if console.file.isatty() else summary.COLUMNS)
-    lines.show(summary.lines(report, width, explain, used_rows), console, width)
+    width = min(width, first_screen.COLUMNS)
+    lines.show(first_screen.lines(report, width, commands), console, width)
 
 
-def _all_lines(report: Report, width: int, explain: str = EXPLAIN) -> Iterator[lines.Line]:
+def _all_lines(report: Report, width: int, commands: Commands = _COMMANDS) -> Iterator[lines.Line]:
     """Yield all details. For a comparison, yield only the differences, unless all results were requested."""
     from auditor.reports.text import differences, full
 
@@ -69,7 +63,7 @@ def _all_lines(report: Report, width: int, explain: str = EXPLAIN) -> Iterator[l
         if not comparison.whole:
             return
         yield lines.EMPTY
-    yield from full.lines(report, width, explain)
+    yield from full.lines(report, width, commands)
 
 
 def show_results(report: Report, results: list[Result], console: Console | lines.PlainOutput) -> None:
@@ -83,7 +77,7 @@ def show_results(report: Report, results: list[Result], console: Console | lines
         groups.setdefault((*key, tuple(result.reasons), bool(result.assumed_jobs)), []).append(result)
     for number, alike in enumerate(groups.values()):
         lines.show([*([lines.EMPTY] if number else []), *finding.details(report, alike, width)], console, width)
-    lines.show(limits.assumed_steps(report, results), console, width)
+    lines.show(finding.assumed_steps(report, results), console, width)
 
 
 def show_paths(report: Report, row: Row, console: Console | lines.PlainOutput) -> None:

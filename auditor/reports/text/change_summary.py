@@ -14,8 +14,7 @@ from auditor.reports.common.readiness import change_marks
 from auditor.reports.common.stages import stages
 from auditor.reports.common.words import escape_controls, one_line
 from auditor.reports.text import quoting
-from auditor.reports.text.fitting import height
-from auditor.reports.text.lines import EMPTY, Line, elide, unbroken
+from auditor.reports.text.lines import EMPTY, Line, elide, height, unbroken
 from auditor.words import plural, shorten, shorten_list
 
 ROWS = 45

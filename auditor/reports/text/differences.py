@@ -17,8 +17,6 @@ from auditor.words import and_more, more_lines, plural
 
 MOST_RESULTS = 20
 """Maximum number of results of each type that are shown with all details. Of the others, only the resource is shown."""
-FEW_RESULTS = 6
-"""Maximum number of results that are listed above the summary of an audit."""
 
 
 def lines(report: Report, comparison: Comparison, width: int, *, verbose: bool = True) -> Iterator[Line]:
@@ -153,46 +151,33 @@ def _other_resources(group: changes.Group) -> Iterator[Line]:
         yield Line(Text.assemble((sentence, "bold"), " To list all differences, use `--format json`."), 2, 2)
 
 
-def since_previous_run(report: Report, comparison: Comparison, *, verbose: bool) -> Iterator[Line]:
-    """Yield the differences from the previous run by cause, one line each. Without `verbose`, only the first ones are shown."""
+def since_previous_run(report: Report, comparison: Comparison) -> Iterator[Line]:
+    """Yield the differences from the previous run by cause, one line each."""
     since = changes.previous_run(comparison)
     if not (comparison.differences or comparison.causes or comparison.fewer_people):
         yield Line(Text(f"Nothing is new since {since}.", "dim"), 0, 2)
         return
     yield Line(Text.assemble((f"New since {since}: ", "bold"), f"{changes.headlines(comparison)[0]}."), 0, 2)
-    yield from services.fewer_people(report, comparison, len(comparison.fewer_people) if verbose else FEW_RESULTS)
+    yield from services.fewer_people(report, comparison, len(comparison.fewer_people))
     current = changes.results_by_key(report, comparison.differences)
     entries, others = causes.split(comparison)
     entries.sort(key=lambda entry: entry.is_upgrade)
-    shown = entries if verbose else entries[:FEW_RESULTS]
-    for entry in shown:
+    for entry in entries:
         yield from _cause_lines(entry)
-        if entry.is_summarized and not verbose:
-            yield _summary(entry)
-            continue
         groups = changes.group_repeated(report, entry.differences, current)
-        most = len(groups) if verbose else max(FEW_RESULTS // len(shown), 1)
-        yield from _short_lines(report, groups, most, 2, causes.describe(entry.cause))
-    if len(entries) > len(shown):
-        yield Line(Text(f"and {plural(len(entries) - len(shown), 'other cause')}. To list them, add -v.", "dim"), 0, 2)
-    groups = changes.group_repeated(report, others.differences, current)
-    yield from _short_lines(report, groups, len(groups) if verbose else FEW_RESULTS, 0)
+        yield from _short_lines(report, groups, 2, causes.describe(entry.cause))
+    yield from _short_lines(report, changes.group_repeated(report, others.differences, current), 0)
 
 
-def _short_lines(
-    report: Report, groups: list[changes.Group], most: int, indent: int, cause: str = ""
-) -> Iterator[Line]:
-    """Yield one line for each of the first groups. An unknown result does not repeat the `cause` above it."""
-    for group in groups[:most]:
+def _short_lines(report: Report, groups: list[changes.Group], indent: int, cause: str = "") -> Iterator[Line]:
+    """Yield one line for each group. An unknown result does not repeat the `cause` above it."""
+    for group in groups:
         difference, result = group[0]
         others = and_more(len(group) - 1)
         reason = one_line(changes.describe_change(report, difference, result))
         if cause and difference.after == "unknown" and reason.startswith(cause):
             reason = ""
         yield _line(msgspec.structs.replace(difference, subject=difference.subject + others, why=reason), indent)
-    if len(groups) > most:
-        remaining = sum(map(len, groups[most:]))
-        yield Line(Text(f"and {plural(remaining, 'other result')}. To list them, add -v.", "dim"), indent, 2)
 
 
 def _unknown_lines(report: Report, result: Result, groups: list[changes.Group]) -> Iterator[Line]:

@@ -88,11 +88,6 @@ def find_waiver_command(report: Report, name: str) -> str:
     return ""
 
 
-def find_last_step(report: Report, name: str) -> str:
-    """Return the command that accepts the declared bypasses of a service, if it has neither a waiver nor other paths."""
-    return "" if report.services[name].open_paths or name in find_waived(report) else find_waiver_command(report, name)
-
-
 def warn_of_lapses(report: Report, settings: list[GithubSetting]) -> Iterator[str]:
     """Yield a warning if a step edits a ruleset whose bypass list has a confirmation."""
     lapsing = [

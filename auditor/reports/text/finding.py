@@ -1,12 +1,13 @@
 """One result with all details: its findings, their locations, the reasons why it is unknown, and how to fix it."""
 
-from collections.abc import Iterator
-from itertools import islice
+import shlex
+from collections.abc import Iterable, Iterator
 
 from rich.cells import cell_len
 from rich.text import Text
 
 from auditor.model.control import Status
+from auditor.model.evidence import ASSUMED_DEPLOYMENT
 from auditor.model.report import Finding, Report, Result
 from auditor.reports.common import shared, view
 from auditor.reports.common.assumptions import add_condition
@@ -68,17 +69,6 @@ def findings(
     if (path := proof(report, result)) is not None:
         yield from services.steps(report, path)
     yield from unknown_reasons(report, result) if fields else causes(shared.plain_reasons(report, result))
-
-
-def recorded_response(report: Report, result: Result, width: int) -> Iterator[Line]:
-    """Yield the resource of a result with one finding, and the response that proves it."""
-    yield unbroken(one_line(result.subject), 2, "bold")
-    yield from description(result)
-    yield from islice(location(report, result.findings[0]), 1, None)
-    yield from excerpt(report, result.findings[0], width, set())
-    if (path := proof(report, result)) is not None:
-        yield from services.steps(report, path)
-    yield from unknown_reasons(report, result)
 
 
 def condition(report: Report, alike: list[Result], title: str) -> Iterator[Line]:
@@ -194,3 +184,19 @@ def details(report: Report, alike: list[Result], width: int) -> Iterator[Line]:
     yield Line(Text.assemble(("Evaluated: ", "dim"), f"{counted}: {counts}"), 2, 2)
     for member in alike:
         yield Line(Text.assemble(("Result ID: ", "dim"), member.identity), 2, 2)
+
+
+def assumed_steps(report: Report, results: Iterable[Result]) -> list[Line]:
+    """Return how to describe the unknown steps that are assumed to deploy in the jobs of these results."""
+    jobs = {result.subject for result in results}
+    texts = [
+        one_line(each.describe()) for each in report.assumed if each.code == ASSUMED_DEPLOYMENT and each.subject in jobs
+    ]
+    assumed = [Line(Text.assemble(("Assumed: ", "yellow"), f"{text}."), 2, 2) for text in dict.fromkeys(texts)]
+    return [EMPTY, *assumed] if assumed else []
+
+
+def command_for(result: Result, explain: str) -> str:
+    """Return the shell command that shows this result. `explain` is its beginning."""
+    subject = one_line(result.subject)
+    return f"{explain} {result.control} {'-- ' if subject.startswith('-') else ''}{shlex.quote(subject)}"

@@ -9,7 +9,8 @@ from auditor.analysis.postponed import find_omitted_controls
 from auditor.model.control import SEVERITIES, Aspect, Key, Status
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import assumptions, changes, repeated, shared, view
+from auditor.reports.common import assumptions, changes, headings, repeated, shared, view
+from auditor.reports.common.priorities import Commands
 from auditor.reports.common.problems import list_due_problems, list_problems
 from auditor.reports.common.questions import group_by_result
 from auditor.reports.common.readiness import readiness_of
@@ -17,18 +18,15 @@ from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, KNOWN, one_lin
 from auditor.reports.text import (
     differences,
     finding,
+    first_screen,
     heading,
-    hints,
     imported,
-    paths,
     problems,
     questions,
-    readiness,
-    running_scope,
+    service_table,
     services,
 )
-from auditor.reports.text.fitting import complete
-from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
+from auditor.reports.text.lines import COLORS, EMPTY, Line, labeled, unbroken
 from auditor.words import inflect, plural, shorten_list
 
 _MOST_LABELS = 10
@@ -36,28 +34,20 @@ type _Labels = dict[Key, list[str]]
 """Result -> labels of its open questions."""
 
 
-def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
-    """Yield the complete report. `explain` is the command that shows one result, without its control and subject."""
-    yield from (heading.title(report), EMPTY)
-    table, parts = readiness_of(report), list(paths.parts(report, width))
-    if table.shown[1:] or readiness.has_table(report, table):
-        parts += readiness.table_parts(report, table, width, explain, is_whole=True)
-    if not readiness.has_table(report, table):
-        line = list(readiness.line_parts(table, explain))
-        parts += line[:1] if report.no_production else line  # the missing scope is the cause of each `?`
-    yield from complete([*parts, readiness.custom_controls(report), *running_scope.parts(report)])
-    yield from (
-        Line(Text(f"Not listed: `{one_line(each.name)}`. {one_line(each.reason)}", "yellow"), 0, 2)
-        for each in table.unlisted or ()
-    )
-    if (comparison := changes.since_previous_run(report)) is not None:
-        yield from (EMPTY, *differences.since_previous_run(report, comparison, verbose=True))
+def lines(report: Report, width: int, commands: Commands) -> Iterator[Line]:
+    """Yield the complete report. It begins with the four parts of the first screen."""
+    table, due = readiness_of(report), list_due_problems(report)
     shown_excerpts: finding.ShownExcerpts = set()
-    due = list_due_problems(report)
-    yield from problems.lines(report, due, width, shown_excerpts)
+    yield labeled("Services", headings.describe_services(report))
+    yield from service_table.lines(report, width, is_whole=True)
+    yield from (EMPTY, labeled("Problems", headings.describe_problems(report, list_problems(report))))
+    yield from problems.lines(report, due, width, shown_excerpts) if due else [EMPTY]
+    yield from first_screen.closing(report, width, commands)
+    if (comparison := changes.since_previous_run(report)) is not None:
+        yield from (EMPTY, *differences.since_previous_run(report, comparison))
     yield EMPTY
     yield from heading.lines(report, table, width)
-    yield from services.overview(report, width, explain)
+    yield from services.overview(report, width, commands.explain)
     yield from services.bases(report)
     yield from questions.complete(report)
     labels = {
@@ -82,9 +72,7 @@ def lines(report: Report, width: int, explain: str) -> Iterator[Line]:
     yield from _not_evaluated_lines(report)
     yield from _identification(report)
     yield EMPTY
-    yield from (heading.totals(report, due, width), heading.exit_code(report), *heading.notices(report))
-    if report.saved_as:
-        yield from hints.saved_commands(report, list_problems(report))
+    yield from heading.outcome(report, due)
 
 
 def _undecided(

@@ -5,51 +5,25 @@ from collections.abc import Iterator
 from rich.text import Text
 
 from auditor.model.control import PREREQUISITE_FAMILIES
-from auditor.model.place import At
 from auditor.model.readiness import Readiness
 from auditor.model.report import Report
-from auditor.reports.common import answer, no_production, readiness, regressions, services, shared, unverified, view
+from auditor.reports.common import answer, no_production, readiness, regressions, services, view
 from auditor.reports.common.baseline import list_notices
 from auditor.reports.common.problems import Problem, count_problems
-from auditor.reports.common.readiness.counts import count_services
-from auditor.reports.common.words import AFTER_NUMBER, CONFIRMED, SIGNS, format_time, one_line
+from auditor.reports.common.words import AFTER_NUMBER, CONFIRMED, SIGNS, format_time
 from auditor.reports.text.finding import status_label
-from auditor.reports.text.fitting import first_that_fits
-from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
-from auditor.words import inflect, plural
+from auditor.reports.text.lines import COLORS, EMPTY, Line, labeled, unbroken
+from auditor.words import plural
 
 TABLE_TITLE = "Control family (1 to 5: prerequisites)"
 
 
-def title(report: Report, *, has_time: bool = True) -> Line:
-    """Return what was audited, and when."""
-    name, rows = view.audited_name(report), services.rows(report)
-    containers = [each for each, kind in report.containers.items() if kind == "repository"]
-    count = count_services(report)
-    details = [plural(count, "service")] if count > 1 else []
-    if len(containers) == 1 and (rows or "cluster" not in report.containers.values()):
-        name = one_line(containers[0])
-    else:
-        details = details or [view.describe_containers(report)]
-    if report.scope.running and not containers:
-        details = [plural(count, "service"), inflect(len(view.list_clusters(report)), "running cluster")]
-    if rows and all(row.service.process == "reviewed" for row in rows):
-        details.append("process: reviewed")
-    if unverified.needs_settings(report) and not any(
-        shared.is_live(report, At(source=each)) for each in report.sources
-    ):
-        details.append("files only")
-    time = format_time(report.as_of)
-    details.append(time if has_time else time.partition(" ")[0])
-    return Line(Text.assemble((name, "bold"), (f" · {' · '.join(details)}", "dim")), 0, 2)
-
-
 def lines(report: Report, table: Readiness, width: int) -> Iterator[Line]:
     """Yield the scope, the verdict, and a table of the control families."""
-    yield from missing_production(report)
+    yield from _missing_production(report)
     configuration = view.configuration_path(report)
     settings = f"with {configuration}" if configuration else "without auditor.yaml"
-    yield Line(Text.assemble(("Scope", "bold"), f": {view.describe_containers(report)}, evaluated {settings}"), 0, 2)
+    yield labeled("Scope", f"{view.describe_containers(report)}, evaluated {settings} on {format_time(report.as_of)}")
     for name, text in _scope(report):
         yield Line(Text.assemble((f"{name:<14}  ", "dim"), text), 2, 16 if width >= 60 else 2)
     yield EMPTY
@@ -60,7 +34,7 @@ def lines(report: Report, table: Readiness, width: int) -> Iterator[Line]:
         yield from _families([section for section in sections if section.assessed or not report.only], table, width)
 
 
-def missing_production(report: Report) -> Iterator[Line]:
+def _missing_production(report: Report) -> Iterator[Line]:
     """Yield what to add to `auditor.yaml` if no production environment was found."""
     if report.no_production is not None:
         yield Line(Text(no_production.sentence(report), "bold yellow"), 0, 2)
@@ -71,10 +45,14 @@ def missing_production(report: Report) -> Iterator[Line]:
 
 
 def _scope(report: Report) -> Iterator[tuple[str, str]]:
-    """Yield what counts as production, and what is not supported."""
+    """Yield what counts as production, what the marks rest on, and what is not supported."""
     yield "Production", view.production(report)
     if process := services.describe_process(services.rows(report)):
         yield "Process", process
+    if notes := readiness.describe_postponed(readiness.readiness_of(report)):
+        yield "Prerequisites", notes
+    if notes := readiness.describe_custom_controls(report):
+        yield "Your controls", notes
     if report.unsupported:
         yield "Not supported", view.describe_unsupported(report)
 
@@ -145,24 +123,10 @@ def _sign(section: view.Section, table: Readiness) -> tuple[str, str]:
     return f"{readiness.SIGNS[mark]} partial" if mark == "partial" else status_label(status), COLORS[status]
 
 
-def totals(report: Report, problems: list[Problem], width: int) -> Line:
-    """Return the numbers of problems and results, and the exit code. Severities are left out of a long line."""
-    numbers = answer.totals(report)
-    findings, *others = numbers.parts
-    critical = numbers.severities.get("critical")
-    shorter = plural(numbers.findings, "finding") + (f" ({critical:,} critical)" if critical else "")
+def outcome(report: Report, problems: list[Problem]) -> Iterator[Line]:
+    """Yield the totals, the reason for the exit code, and what exceeds the waivers and the baseline."""
     count = count_problems(problems)
-    counts = [regressions.count(report), plural(count, "problem") if count else ""]
-    start = "".join(f"{text} · " for text in counts if text)
-    texts = [start + " · ".join([first, *others, f"exit code {report.exit_code}"]) for first in (findings, shorter)]
-    return Line(Text(first_that_fits(texts, width) or texts[0]), 0, 2)
-
-
-def notices(report: Report) -> list[Line]:
-    """Return what exceeds the waivers and the baseline, and the commands that update them."""
-    return [Line(Text(text, "bold yellow"), 0, 2, keeps_code=True) for text in list_notices(report)]
-
-
-def exit_code(report: Report) -> Line:
-    """Return the reason for the exit code."""
-    return Line(Text(f"Exit code {report.exit_code}: {view.explain_exit_code(report)}."), 0, 2)
+    counts = [regressions.count(report), plural(count, "problem") if count else "", *answer.totals(report).parts]
+    yield Line(Text(" · ".join(filter(None, counts))), 0, 2)
+    yield Line(Text(f"Exit code {report.exit_code}: {view.explain_exit_code(report)}."), 0, 2)
+    yield from (Line(Text(text, "bold yellow"), 0, 2, keeps_code=True) for text in list_notices(report))

@@ -28,6 +28,8 @@ COLORS = {
 
 _CODE = re.compile(r"`[^`]*`")
 _WORD_WITH_CODE = re.compile(r"(?<!\S)[^\s`]*`\S*`\S*")
+_SHELL_WORD = re.compile(r"""(?:--[a-z-]+ (?!-|&&))?(?:'[^']*'|"[^"]*"|\$\([^)]*\)|\S)+""")
+"""Matches a word of a command, or an option with its value."""
 _SPACE_IN_CODE = "\u2420"
 _WRAPPER = cast("Console", None)
 """`Text.wrap` uses its console only for justified text."""
@@ -65,6 +67,23 @@ def unbroken(text: str, indent: int, style: str = "") -> Line:
     return Line(Text(text, style, no_wrap=True), indent)
 
 
+def labeled(label: str, text: str) -> Line:
+    """Return the first line of a part, such as `Problems: none`."""
+    return Line(Text.assemble((f"{label}:", "bold"), f" {text}"), 0, 3)
+
+
+def command(label: str, text: str, width: int) -> Iterator[Line]:
+    """Yield a shell command after a label. It continues after a backslash, so that people can paste it."""
+    row = Text(f"{label}:", "bold", no_wrap=True)
+    for word in _SHELL_WORD.findall(text):
+        is_last = text.endswith(word)
+        if row.plain != f"{label}:" and row.cell_len + cell_len(f" {word}" if is_last else f" {word} \\") > width:
+            yield Line(row.append(" \\"))
+            row = Text("  ", "bold", no_wrap=True)
+        row.append(f" {word}")
+    yield Line(row)
+
+
 def as_printed(rows: Iterable[Text]) -> list[Line]:
     """Return the rows of `lay_out` as lines that are not wrapped again."""
     lines = [Line(row) for row in rows]
@@ -82,6 +101,24 @@ def cut(text: Text, width: int) -> Text:
 def elide(name: str, width: int) -> str:
     """Return a name or a source line with at most `width` columns. If it is longer, it ends with three dots."""
     return name if cell_len(name) <= width else set_cell_size(name, max(width - 3, 1)).rstrip() + "..."
+
+
+def elide_middle(name: str, width: int) -> str:
+    """Return a name with at most `width` columns. Its end stays, because similar names differ there."""
+    if cell_len(name) <= width:
+        return name
+    start = set_cell_size(name, max(width, 3) // 3).rstrip()
+    return start + keep_end(name, max(width, 3) - cell_len(start))
+
+
+def keep_end(path: str, width: int) -> str:
+    """Return a path with at most `width` columns. If it is longer, it begins with an ellipsis."""
+    return path if cell_len(path) <= width else "…" + set_cell_size(path[::-1], max(width - 1, 1))[::-1].lstrip()
+
+
+def height(lines: Iterable[Line], width: int) -> int:
+    """Return the number of rows that the lines fill on a terminal."""
+    return sum(max(-(-line.cell_len // width), 1) for line in lay_out(lines, width))
 
 
 def lay_out(lines: Iterable[Line], width: int) -> Iterator[Text]:

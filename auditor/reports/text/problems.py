@@ -6,40 +6,52 @@ from rich.text import Text
 
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import outline, repeated, shared
+from auditor.reports.common import outline, repeated, shared, view
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.words import ASPECT_NAMES, escape_controls, one_line
-from auditor.reports.text import finding
+from auditor.reports.text import finding, snippet
+from auditor.reports.text.first_screen import numbered
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
+from auditor.reports.text.snippet import INDENT
 
 
 def lines(report: Report, problems: list[Problem], width: int, shown_excerpts: finding.ShownExcerpts) -> Iterator[Line]:
-    """Yield all problems in the order of their numbers."""
+    """Yield all problems in the order of their numbers, each followed by an empty line."""
     listed = outline.outline(report, problems)
     for problem, edits in listed:
-        number = (f"Problem {problem.number}: ", "bold red" if problem.enforced else "bold")
-        yield from (EMPTY, Line(Text.assemble(number, (one_line(problem.title), "bold")), 0, 2))
-        yield Line(Text(f"{outline.describe_size(problem)} · {problem.id}", "dim"), 2, 2)
+        yield numbered(problem, problem.message)
+        yield from snippet.locate(report, problem.finding, width, others=len(problem.other_places))
         for step, (edit, controls) in enumerate(edits, 1):
-            yield from [EMPTY] if step > 1 else []
             yield from _fix(edit, f"Fix {step} of {len(edits)}: " if edits[1:] else "Fix: ")
-            yield from [Line(Text(one_line(problem.effect), "green"), 2, 2)] if problem.effect and step == 1 else []
+            yield from [Line(Text(one_line(problem.effect), "green"), INDENT)] if problem.effect and step == 1 else []
             for groups in controls.values():
                 yield EMPTY
-                yield from _control(report, problem, edit, groups, width, shown_excerpts)
+                yield from _control(report, edit, groups, width, shown_excerpts)
+            yield from [EMPTY] if step < len(edits) else []
+        yield from (Line(Text(f"{outline.describe_size(problem)} · {problem.id}", "dim"), 2, 2), EMPTY)
     if omitted := len(problems) - len(listed):
-        yield from (EMPTY, Line(Text(outline.describe_omitted(omitted)), 0, 2))
+        yield from (Line(Text(outline.describe_omitted(omitted)), 0, 2), EMPTY)
+
+
+def list_findings(report: Report, problem: Problem, width: int) -> Iterator[Line]:
+    """Yield each finding of one problem, by control."""
+    shown_excerpts: finding.ShownExcerpts = set()
+    for edit in outline.list_edits(problem):
+        for results in group_by(edit.results, lambda result: result.control).values():
+            yield EMPTY
+            yield from _control(
+                report, edit, [[each] for each in view.merge_duplicates(results)], width, shown_excerpts
+            )
 
 
 def _fix(edit: Problem, label: str) -> Iterator[Line]:
-    yield Line(Text.assemble((label, "bold green"), one_line(edit.fix)), 2, 2, keeps_code=True)
+    yield Line(Text.assemble((label, "bold green"), one_line(edit.fix)), INDENT, keeps_code=True)
     if example := escape_controls(edit.example).strip("\n").expandtabs(4):
-        yield from (unbroken(line, 6, "green") for line in example.split("\n"))
+        yield from (unbroken(line, INDENT + 4, "green") for line in example.split("\n"))
 
 
 def _control(
     report: Report,
-    problem: Problem,
     edit: Problem,
     groups: list[list[Result]],
     width: int,
@@ -49,7 +61,7 @@ def _control(
     first = groups[0][0]
     yield heading(report, [same[0] for same in groups], 2)
     title = shared.headline(report, first)
-    yield from [] if title in problem.title else [Line(Text(title), 2, 2)]
+    yield Line(Text(title), 2, 2)
     seen: set[str] = set()
     for number, equal in enumerate(group_by(groups, _identify).values()):
         alike = [same[0] for same in equal]

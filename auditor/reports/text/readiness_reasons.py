@@ -13,14 +13,13 @@ from auditor.readers.text.images import shorten_digests
 from auditor.reports.common import questions, readiness, services, shared
 from auditor.reports.common.problems import list_problems
 from auditor.reports.common.readiness import COLUMNS, containers
-from auditor.reports.common.readiness.next_step import needs_earlier_fix
 from auditor.reports.common.readiness.running import Statements
 from auditor.reports.common.service_plan import list_steps
 from auditor.reports.common.words import SIGNS, one_line, sentences
+from auditor.reports.text.finding import command_for
 from auditor.reports.text.lines import COLORS, EMPTY, Line, unbroken
 from auditor.reports.text.prerequisite_guides import GUIDES, SYNCED_GUIDES, Guide
-from auditor.reports.text.readiness_table import sign
-from auditor.reports.text.summary import command_for
+from auditor.reports.text.service_table import sign
 from auditor.words import capitalize, plural, shorten_list
 
 _WIDE = 60
@@ -156,7 +155,7 @@ class Reasons:
         results = [] if cell.mark == "pass" else [self._report.results[index] for index in cell.results]
         steps = [Text(f"Next: {one_line(cell.next_step)}", "cyan")] if cell.next_step else []
         lacking = [each for each in results if each.status != "pass"]
-        ordered = sorted(lacking, key=lambda each: needs_earlier_fix(self._report, each, lacking))
+        ordered = sorted(lacking, key=lambda each: _needs_earlier_fix(self._report, each, lacking))
         steps += self._refer(ordered, "Also" if steps else "Next")
         return self._entry(cell.mark, label, size, readiness.describe_cell(cell), steps)
 
@@ -179,6 +178,12 @@ class Reasons:
         else:
             yield Line(head.append(" " * (indent - head.cell_len) + reason), 0, indent, keeps_code=True)
         yield from (Line(step, indent, keeps_code=not step.no_wrap) for step in steps)
+
+
+def _needs_earlier_fix(report: Report, result: Result, results: Sequence[Result]) -> bool:
+    """Return whether the fix of a result would block releases until one of the other results is fixed."""
+    earlier = report.controls[result.control].fix_after or ()
+    return any(each.control in earlier and each.status in ("fail", "unknown") for each in results)
 
 
 def _describe_origin(row: ReadinessRow) -> Iterator[Line]:

@@ -1,4 +1,4 @@
-"""A source line with a marked span, as a compiler prints it."""
+"""The location of a finding with its source line, as a compiler prints them."""
 
 import re
 
@@ -10,70 +10,48 @@ from auditor.model.report import Finding, Report
 from auditor.reports.common import shared
 from auditor.reports.common.words import escape_line
 from auditor.reports.text import quoting
-from auditor.reports.text.lines import Line, elide
+from auditor.reports.text.lines import Line, elide, keep_end, unbroken
+from auditor.words import and_more
 
+INDENT = 3
 _CODE = re.compile(r"(\b[Jj]ob )?`([^`]*)`")
-_ASCII_END = re.compile(r"(?<![ -~])[ -~]*$")
 _COMMENT = re.compile(r"\s+#\s.*")
+_BLOCK = re.compile(r": [|>][+-]?$")
 _ONLY_KEY = re.compile(r"\s*(?:- )?[\w.-]+:\s*")
 _REST_OF_WORD = re.compile(r"^(?:\$\{\{[^{}]*\}\}|\S)*")
 _CONTEXT = 12
 """Number of characters before the span that a shortened line tries to keep."""
 
 
-def gutter(finding: Finding) -> int:
-    """Return the width of the column with line numbers."""
-    return max(len(str(finding.at.line + quoting.CONTEXT)), 2)
-
-
-def location(report: Report, finding: Finding, width: int) -> list[Line]:
-    """Return the line that names the file or the page of a finding, with the number of the line that `quote` shows."""
-    excerpt, size = quoting.read_excerpt(report, finding.at), gutter(finding)
+def locate(report: Report, finding: Finding, width: int, *, others: int = 0, is_short: bool = False) -> list[Line]:
+    """Return the `-->` line, and the source line if the file is in the checkout. `others`: the number of further
+    locations. `is_short`: the location fits in one row, and an object of a cluster has no command."""
+    excerpt, evidence = quoting.read_excerpt(report, finding.at), []
     if _has_quote(finding, excerpt):
-        finding = replace(finding, at=replace(finding.at, line=_find_span(finding, excerpt)[0]))
-    where = shared.location(report, finding)
-    text = Text.assemble(("┌─ ", "dim"), (where, "cyan"))
-    if _is_command(report, finding, where):
-        text.no_wrap = True
-    elif size + 4 + cell_len(where) > width:  # a link only works on one line
-        return [Line(Text(where, "cyan"))]
-    return [Line(text, size + 1, 3)]
+        number = _find_span(finding, excerpt)[0]
+        gutter = f"{number} │ "
+        room = width - INDENT - len(gutter)
+        quoted = Text(elide(_shorten(finding, excerpt, room), room))
+        evidence = [Line(Text.assemble((gutter, "dim"), quoted, no_wrap=True), INDENT)]
+        finding = replace(finding, at=replace(finding.at, line=number))
+    where, more = shared.name_location(report, finding), and_more(others)
+    if is_short:
+        where = keep_end(where, width - INDENT - len(f"--> {more}"))
+    elif (command := shared.location(report, finding)) != where:
+        evidence = [unbroken(command, INDENT + 4, "dim")]
+    return [Line(Text.assemble(("--> ", "dim"), (where, "cyan"), more, no_wrap=True), INDENT), *evidence]
 
 
-def quote(report: Report, finding: Finding, width: int, label: str = "") -> list[Line]:
-    """Return the line of a finding, and the marks below it with a label."""
-    excerpt = quoting.read_excerpt(report, finding.at)
-    if not _has_quote(finding, excerpt):
-        return [Line(Text(label), gutter(finding) + 1)] if label else []
-    size = gutter(finding)
-    room = width - size - 3
-    number, before, span, after = _shorten(finding, excerpt, room)
-    shown = Text(elide(escape_line(before + span + after), room))
-    offset = cell_len(before)
-    marks = "^" * max(min(cell_len(span), room - offset), 1)
-    shown.stylize("bold", len(before), len(before) + len(span))
-    bar = (f"{'':>{size}} │ ", "dim")
-    lines = [Line(Text.assemble((f"{number:>{size}} │ ", "dim"), shown, no_wrap=True))]
-    marked = Text.assemble(bar, " " * offset, (marks, "bold red"), no_wrap=True)
-    if label and marked.cell_len + 1 + cell_len(label) <= width:
-        return [*lines, Line(marked.append(f" {label}"))]
-    return [*lines, Line(marked), *([Line(Text(label), size + 1, keeps_code=True)] if label else [])]
-
-
-def _shorten(finding: Finding, excerpt: quoting.Excerpt, room: int) -> tuple[int, str, str, str]:
-    """Return the number of the line, and its text before, in and after the span. The span and the rest of its word,
-    such as the tag of an image, end within `room` columns."""
+def _shorten(finding: Finding, excerpt: quoting.Excerpt, room: int) -> str:
+    """Return the source line without its indentation. The span that the finding is about and the rest of its word, such
+    as the tag of an image, end within `room` columns."""
     number, start, end = _find_span(finding, excerpt)
     source = excerpt.line(number).rstrip()
     before, span, after = (
-        escape_line(part.expandtabs(4)) for part in (source[:start], source[start:end], source[end:])
+        escape_line(part.expandtabs(4)) for part in (source[:start].lstrip(), source[start:end], source[end:])
     )
-    if not before.isascii():  # terminals differ in the width of emoji, and some print escape sequences instead
-        before = "..." + "".join(_ASCII_END.findall(before))
-    if cell_len(before + span + after) > room:
-        before = before.lstrip()
     if cell_len(before + span + after) <= room:
-        return number, before, span, after
+        return before + span + after
     value = _REST_OF_WORD.findall(after)[0]
     rest = after[len(value) :]
     free = room - len("... ") - min(len(rest), len(" ..."))
@@ -82,13 +60,8 @@ def _shorten(finding: Finding, excerpt: quoting.Excerpt, room: int) -> tuple[int
         before = "... " + before[len(before) - kept - 1 :].partition(" ")[2]
     if cell_len(span + value) > free:
         whole, head = span + value, free // 3
-        return number, before, f"{whole[:head]}...{whole[head + 3 - free :]}", rest
-    return number, before, span, after
-
-
-def _is_command(report: Report, finding: Finding, where: str) -> bool:
-    """Return whether a location is a command. It must stay on one line, so that people can paste it."""
-    return shared.is_live(report, finding.at) and " " in where
+        return f"{before}{whole[:head]}...{whole[head + 3 - free :]}{rest}"
+    return before + span + after
 
 
 def _has_quote(finding: Finding, excerpt: quoting.Excerpt) -> bool:
@@ -99,9 +72,9 @@ def _has_quote(finding: Finding, excerpt: quoting.Excerpt) -> bool:
 
 
 def _find_span(finding: Finding, excerpt: quoting.Excerpt) -> tuple[int, int, int]:
-    """Return the line, start and end of the text to mark: what the message quotes, or else the rest of the line from the
+    """Return the line, start and end of the text that a finding is about: what the message quotes, or else the rest of the line from the
     column of the finding. A script or a step can contain the quoted text in one of its next lines. An assignment is
-    preferred, and the name of the job is marked only as a key."""
+    preferred, and the name of the job counts only as a key."""
     line, number = excerpt.line(finding.at.line).rstrip(), finding.at.line
     indent = len(line) - len(line.lstrip())
     start = finding.at.column - 1 if indent < finding.at.column <= len(line) else indent
@@ -115,4 +88,6 @@ def _find_span(finding: Finding, excerpt: quoting.Excerpt) -> tuple[int, int, in
             word = rf"(?<![\w.-]){re.escape(name)}(?![\w-])"
             if is_distinct and name in text and (match := re.search(f"{word}(?==)", text) or re.search(word, text)):
                 return number + offset, match.start(), match.end()
+    if _BLOCK.search(line) and (text := excerpt.line(number + 1).rstrip()):  # the value begins in the next line
+        return number + 1, len(text) - len(text.lstrip()), len(text)
     return number, start, start + len(_COMMENT.sub("", line[start:]))

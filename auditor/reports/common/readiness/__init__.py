@@ -18,7 +18,6 @@ __all__ = ["describe_entries", "readiness_of"]
 TITLE = "Safe releases"
 ASSUMED = " (assumed)"
 """Follows the name of a service without proof of production."""
-POSTPONED = "postponed in auditor.yaml"
 COLUMNS = {
     "signatures": "signatures",
     "digests": "digests",

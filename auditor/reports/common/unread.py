@@ -1,0 +1,157 @@
+"""What an audit has not read: sources that failed, then sources that can be added, then the rest."""
+
+from collections.abc import Iterator
+
+from auditor.analysis.outages import find_unread_server
+from auditor.analysis.questions.commands import REFRESH, find_audit_commands, list_login_commands
+from auditor.analysis.questions.identities import SHORTER_PERIOD, is_about_role
+from auditor.discovery.unsupported_deployments import PARTLY_READ
+from auditor.model.gap import Gap
+from auditor.model.ids import join_id
+from auditor.model.question import UNREAD_CODE
+from auditor.model.record import ORGANIZATION
+from auditor.model.report import Report, Unread, needs_unconfigured_source
+from auditor.reports.common import no_production, services, unverified, view
+from auditor.reports.common.readiness import COLUMNS, readiness_of
+from auditor.reports.common.readiness.counts import list_services
+from auditor.reports.common.readiness.left_out import describe_left_out
+from auditor.reports.common.words import one_line, sentences
+from auditor.words import capitalize, inflect, plural, shorten_list
+
+FAILED = "failed"
+"""`Unread.how` of a configured source that did not answer."""
+_SERVERS = {"github": "GitHub", "gocdnext": "gocdnext", "kubernetes": "a cluster", "registry": "a registry"}
+"""Collector -> what it reads."""
+_WORKFLOWS = "GitHub Actions"
+"""The only product in `Report.unsupported` that has a source. It is listed if auditor.yaml omits this source."""
+_MOST_NAMES = 3
+
+
+def list_unread(report: Report) -> list[Unread]:
+    """Return everything that limits the results. It is empty only if no result is unknown, and nothing is left out."""
+    sources = list(_list_sources(report))
+    return [*_list_failed(report), *sources, *_list_left_out(report), *_list_evidence(report, has_source=bool(sources))]
+
+
+def describe(entry: Unread) -> str:
+    """Return an entry for a short list, such as `a cluster (--context)`."""
+    return f"{entry.what} ({entry.how})" if entry.how else entry.what
+
+
+def _list_failed(report: Report) -> Iterator[Unread]:
+    clusters = {gap.path: gap for gap in reversed(report.gaps) if gap.kind == "cluster" and gap.origin == "live"}
+    failed = {f"cluster {one_line(name)}": gap for name, gap in sorted(clusters.items())}
+    if not clusters and (gap := find_unread_server(report)):
+        failed[_name_server(report, gap)] = gap
+    for gap in report.gaps:
+        if gap.transient and gap.path not in clusters and _name_server(report, gap) not in failed:
+            failed.setdefault(f"a part of {_name_server(report, gap)}", gap)
+    for what, gap in failed.items():
+        yield Unread(what=what, how=FAILED, instruction=one_line(sentences([gap.reason, gap.hint])))
+    if any(gap.topic and is_about_role(gap.topic.part_of or "") for gap in report.gaps if gap.kind == "workload"):
+        instruction = "Services can be missing, because the account cannot list all resource types."
+        yield Unread(what="some workloads", how="not permitted", instruction=instruction)
+
+
+def _name_server(report: Report, gap: Gap) -> str:
+    source = report.sources.get(gap.source)
+    return _SERVERS.get(source.collector if source else "", "a source")
+
+
+def _list_sources(report: Report) -> Iterator[Unread]:
+    """Yield the sources that the audit lacks, although they would settle a mark."""
+    missing = {name for each in report.controls.values() for names in (each.missing or {}).values() for name in names}
+    people = services.describe_people(services.minimum(report))
+    has_repository, running, rows = (
+        view.has_repository(report),
+        report.scope.running,
+        list_services(readiness_of(report)),
+    )
+    if not has_repository:
+        instruction = "Clone the repositories that build and deploy the services, and run the audit there."
+        yield Unread(
+            what="repositories", how="run in a checkout", instruction=instruction, marks=[people, "migrations"]
+        )
+    elif unverified.needs_settings(report):
+        instruction = one_line(unverified.next_step(report))
+        needs_token = bool(list_login_commands(instruction))
+        how = "set GITHUB_TOKEN" if needs_token else "see auditor.yaml"
+        yield Unread(what="GitHub settings", how=how, instruction=instruction, marks=[people], needs_token=needs_token)
+    elif commands := _find_owner_commands(report):
+        # Only the commands for an owner of the organization refresh the token.
+        role = "an owner" if REFRESH in commands else "an administrator"
+        instruction = f"Ask {role} to run {commands}."
+        yield Unread(what="some GitHub settings", how=f"ask {role}", instruction=instruction, marks=[people])
+    if running and running.registries and "sources.registry" in missing:
+        yield Unread(
+            what="signatures",
+            how="--registry",
+            instruction=f"Add `--registry` for {shorten_list(running.registries, _MOST_NAMES)}.",
+            marks=["signatures", "SBOM"],
+            options=[word for name in running.registries[:_MOST_NAMES] for word in ("--registry", name)],
+        )
+    # Without manifests, nothing shows that the team has a cluster, so the next step does not ask for one.
+    may_have_cluster = bool(view.list_clusters(report)) or not has_repository
+    has_unknown = any("unknown" in row.marks[1:] for row in rows)
+    is_asked = running or any(gap.kind == "cluster" and gap.origin == "live" for gap in report.gaps)
+    if not is_asked and (may_have_cluster or has_unknown):
+        yield Unread(
+            what="a cluster",
+            how="--context",
+            instruction="If the services run on Kubernetes, add `--context NAME` for each production cluster.",
+            marks=[title for title in COLUMNS.values() if title != "migrations"],
+            options=["--context", "NAME"] if may_have_cluster else [],
+        )
+    asked = {each.id: each for each in report.questions if each.state == "open"}
+    others = {
+        join_id(ORGANIZATION, "source/gocdnext"): "the gocdnext server",
+        UNREAD_CODE: f"the code of {plural(sum(row.is_only_running for row in rows), 'service')}",
+    }
+    for identity, what in others.items():
+        if (question := asked.get(identity)) and has_repository:
+            instruction = one_line(question.answers[0].text if question.answers else question.text)
+            yield Unread(what=what, instruction=instruction, marks=[people])
+
+
+def _find_owner_commands(report: Report) -> str:
+    """Return how to audit with a token that answers the open questions for which no edit or source is enough."""
+    asked = (each for each in report.questions if each.state == "open")
+    needs_token = (each for each in asked if all(it.type in ("permission", "confirmation") for it in each.answers))
+    commands = (find_audit_commands(one_line(answer.text)) for each in needs_token for answer in each.answers)
+    return max(commands, key=len, default="")
+
+
+def _list_left_out(report: Report) -> Iterator[Unread]:
+    """Yield what was found, but not evaluated."""
+    if report.no_production is not None:
+        yield Unread(what="production", how="set scope.production", instruction=no_production.sentence(report))
+    for each in readiness_of(report).unlisted or ():
+        yield Unread(what=f"`{one_line(each.name)}`", instruction=one_line(each.reason))
+    if left_out := describe_left_out(report.scope):
+        names = [one_line(name) for name in report.scope.running.other_stages] if report.scope.running else []
+        what = f"{inflect(len(names), 'namespace')} {shorten_list(names, _MOST_NAMES)}" if names else "some images"
+        yield Unread(what=what, how="left out", instruction=f"{capitalize(left_out)}.")
+    for entry in report.unsupported:
+        how = "limited support" if entry.product in PARTLY_READ else "not supported"
+        how = "add `github_actions` to `sources`" if entry.product == _WORKFLOWS else how
+        files = shorten_list([one_line(file) for file in entry.files], _MOST_NAMES)
+        yield Unread(what=one_line(entry.product), how=how, instruction=f"See {files}." if files else "")
+    if report.only:
+        skipped = sum(not control.assessed for control in report.controls.values())
+        yield Unread(what=plural(skipped, "control"), how="not selected", instruction="Remove `--control`.")
+    if periods := [one_line(each.text) for each in report.questions if each.id.startswith(SHORTER_PERIOD)]:
+        yield Unread(what="a part of the audit period", instruction=" ".join(periods))
+
+
+def _list_evidence(report: Report, *, has_source: bool) -> Iterator[Unread]:
+    """Yield the number of results that lack evidence. `has_source`: a missing source is listed, so the results that
+    only need a source are not counted again."""
+    unknown = [each for each in report.results if each.status == "unknown" and not each.confirmed_by]
+    if has_source:
+        unknown = [each for each in unknown if not needs_unconfigured_source(each, report.gaps)]
+    if count := sum(not each.repeats for each in unknown):
+        what = f"the evidence for {plural(count, 'result')}"
+        yield Unread(what=what, how="-v shows why", instruction="Answer the open questions.")
+    if count := sum(bool(each.confirmed_by) for each in report.results):
+        instruction = "Two people have confirmed these settings in auditor.yaml."
+        yield Unread(what=f"the evidence for {plural(count, 'confirmed result')}", instruction=instruction)

@@ -1,0 +1,88 @@
+"""The four parts with which each audit begins: services, problems, what was not read, and the next step.
+
+Each part has a fixed limit, so nothing competes for room. The complete report has the same parts without limits.
+"""
+
+from collections.abc import Iterator, Sequence
+
+from rich.cells import cell_len
+from rich.text import Text
+
+from auditor.model.report import Report, Unread
+from auditor.reports.common import headings, priorities
+from auditor.reports.common.priorities import FIRST, Commands
+from auditor.reports.common.problem_parts import split_sentences
+from auditor.reports.common.problems import Problem, list_problems
+from auditor.reports.common.unread import describe, list_unread
+from auditor.reports.text import service_table, snippet
+from auditor.reports.text.lines import EMPTY, Line, as_printed, command, elide, height, labeled, lay_out
+
+ROWS, COLUMNS = 33, 80
+_ROWS_OF_TEXT = 2
+"""Maximum number of rows of a message, and of a fix."""
+_NOT_READ = "Not read"
+_CUT = " ..."
+
+
+def lines(report: Report, width: int, commands: Commands) -> list[Line]:
+    """Return the screen. It has at most `ROWS` rows, unless the terminal is narrow or the next command is long."""
+    problems, unread = list_problems(report), list_unread(report)
+    shown = [each for each in problems[:FIRST] if each.enforced]
+    screen = [
+        labeled("Services", elide(headings.describe_services(report), width - len("Services: "))),
+        *service_table.lines(report, width),
+        EMPTY,
+        labeled("Problems", headings.describe_problems(report, problems, FIRST)),
+        *(line for problem in shown for line in (*_describe_problem(report, problem, width), EMPTY)),
+        *([] if shown else [EMPTY]),
+        labeled(_NOT_READ, _summarize_unread(unread, width - len(f"{_NOT_READ}: "))),
+        *command("Next", priorities.find_next(report, problems, unread, commands), width),
+    ]
+    return screen if height(screen, width) <= ROWS else [line for line in screen if line is not EMPTY]
+
+
+def closing(report: Report, width: int, commands: Commands) -> Iterator[Line]:
+    """Yield the last two parts without limits."""
+    unread = list_unread(report)
+    yield labeled(_NOT_READ, "" if unread else "nothing")
+    for entry in unread:
+        yield Line(Text.assemble("- ", (describe(entry), "bold"), f". {entry.instruction}".rstrip()), 2, 2, True)
+    yield from command("Next", priorities.find_next(report, list_problems(report), unread, commands), width)
+
+
+def numbered(problem: Problem, message: str) -> Line:
+    """Return a message after the number of its problem."""
+    number = f"{problem.number}. "
+    return Line(Text.assemble((number, "bold red" if problem.enforced else "bold"), (message, "bold")), 0, len(number))
+
+
+def _describe_problem(report: Report, problem: Problem, width: int) -> Iterator[Line]:
+    sentences = split_sentences(problem.message)
+    while sentences[1:] and height([numbered(problem, " ".join(sentences))], width) > _ROWS_OF_TEXT:
+        sentences.pop()
+    yield from _limit(numbered(problem, " ".join(sentences)), width)
+    yield from snippet.locate(report, problem.finding, width, others=len(problem.other_places), is_short=True)
+    yield from _limit(Line(Text.assemble(("Fix: ", "bold green"), problem.short_fix), snippet.INDENT), width)
+
+
+def _limit(line: Line, width: int) -> list[Line]:
+    """Return the first rows of a text. A narrow terminal gets more rows for the same text."""
+    rows, most = list(lay_out([line], width)), -(-_ROWS_OF_TEXT * COLUMNS // width)
+    if rows[most:]:
+        last = rows[most - 1]
+        while last.cell_len > width - len(_CUT):
+            words, space, _ = last.plain.rpartition(" ")
+            last = last[: len(words) if space and words.strip() else -1]
+        rows[most - 1] = last.append(_CUT)
+    return as_printed(rows[:most])
+
+
+def _summarize_unread(unread: Sequence[Unread], room: int) -> str:
+    """Return as many entries as fit in one line, and the number of the others."""
+    texts = [describe(entry) for entry in unread]
+    for count in range(len(texts), 0, -1):
+        others = [f"{len(texts) - count:,} more"] if texts[count:] else []
+        if cell_len(text := ", ".join([*texts[:count], *others])) <= room:
+            return text
+    others = [f"{len(texts) - 1:,} more"] if texts[1:] else []
+    return ", ".join([elide(texts[0], room - len(", ".join(["", *others]))), *others]) if texts else "nothing"
