@@ -15,6 +15,7 @@ from rich.console import Console
 
 from auditor import __version__, collect, config, package_data, schemas
 from auditor.api.register import demo as demo_register
+from auditor.api.rendering import render_pieces
 from auditor.api.runtime import DEMO_AS_OF
 from auditor.collect import runner
 from auditor.collect.register import ChangeSources
@@ -171,11 +172,9 @@ def files(what: str) -> dict[Path, str]:
         return answers()
     if what != "reports":
         sys.exit(f"Unknown target `{what}`. Use docs, tutorial, schemas, demo, answers, reports, picture or all.")
-    import importlib
-
-    report = demo()
+    presenter = Presenter(demo())
     return {
-        ROOT / "reports/demo" / name: importlib.import_module(f"auditor.reports.{form}").render(report)
+        ROOT / "reports/demo" / name: b"".join(render_pieces(presenter, form)).decode()
         for name, form in FORMATS.items()
     }
 

@@ -529,7 +529,7 @@ class ProblemLine(Record, frozen=True, kw_only=True):
     """Indexes in `results` of the report."""
 
 
-class Unread(Record, frozen=True, kw_only=True):
+class NotRead(Record, frozen=True, kw_only=True):
     """A source, or a part of production, about which the audit has no evidence."""
 
     what: str
@@ -619,7 +619,7 @@ class Report(Record, frozen=True, kw_only=True):
     problems: list[ProblemLine] = []
     """The failed results by cause, the most important first. Each is in exactly one problem. The list is derived
     whenever JSON is written, and ignored when it is read."""
-    unread: list[Unread] = []
+    unread: list[NotRead] = []
     """What was not read: sources that failed, then those that can be added, then the rest. It is derived like
     `problems`."""
     services: dict[str, Service] = {}

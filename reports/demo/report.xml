@@ -1,15 +1,12 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<testsuites name="auditor my-org: Failed: 94 failed, 34 unknown, 1 waived, 525 passed, 17 not applicable. 108 of 119 controls evaluated." tests="691" failures="102" errors="34">
-  <testsuite name="Image signatures" tests="58" failures="9" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
+<testsuites name="auditor my-org: Failed: 94 failed, 34 unknown, 1 waived, 525 passed, 17 not applicable. 108 of 119 controls evaluated." tests="683" failures="94" errors="34">
+  <testsuite name="Image signatures" tests="57" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
     <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`.
 How to fix it: Apply prod-cluster/signatures.yaml again. The cluster has a different version of ClusterPolicy require-cosign-signature.</failure></testcase>
     <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 prod-cluster/signatures.yaml:9: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`.
-auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
-How to fix it: Correct the existing policy, or replace it. These images have different signers, and one policy would let each of them sign all images. List each image in `scope.production.images` instead of this pattern. Then run the audit again to get one policy for each image.</failure></testcase>
-    <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
 kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or replace it. These images have different signers, and one policy would let each of them sign all images. List each image in `scope.production.images` instead of this pattern. Then run the audit again to get one policy for each image.</failure></testcase>
@@ -419,9 +416,10 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
     <testcase classname="migrations.lock_timeouts" name="my-org/shop/migrations/004_rename_customer.sql (design)"/>
     <testcase classname="migrations.lock_friendly" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
-  <testsuite name="Progressive delivery" tests="63" failures="22" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
+  <testsuite name="Progressive delivery" tests="58" failures="17" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
     <testcase classname="rollouts.analysis_can_fail" name="my-org/shop/charts/shop#Rollout/shop/step 2 (design)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 my-org/shop/charts/shop/templates/analysis-template.yaml:7: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
+kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
 How to fix it: Give the analysis at least one metric that tolerates fewer failures than it has measurements. A workload
 without requests needs another metric than the example. In a Helm chart, write each argument such as
 `{{args.hash}}` as `{{ "{{args.hash}}" }}`.
@@ -466,6 +464,7 @@ Example for Flagger:
         - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}</failure></testcase>
     <testcase classname="rollouts.analysis_can_fail" name="my-org/shop/charts/shop#Rollout/shop/step 5 (design)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 my-org/shop/charts/shop/templates/analysis-template.yaml:7: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
+kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
 How to fix it: Give the analysis at least one metric that tolerates fewer failures than it has measurements. A workload
 without requests needs another metric than the example. In a Helm chart, write each argument such as
 `{{args.hash}}` as `{{ "{{args.hash}}" }}`.
@@ -510,137 +509,6 @@ Example for Flagger:
         - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}</failure></testcase>
     <testcase classname="rollouts.analysis_can_fail" name="my-org/shop/charts/shop#Rollout/shop/step 8 (design)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 my-org/shop/charts/shop/templates/analysis-template.yaml:7: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Give the analysis at least one metric that tolerates fewer failures than it has measurements. A workload
-without requests needs another metric than the example. In a Helm chart, write each argument such as
-`{{args.hash}}` as `{{ "{{args.hash}}" }}`.
-
-Example for Argo Rollouts:
-
-    apiVersion: argoproj.io/v1alpha1
-    kind: AnalysisTemplate
-    metadata: {name: "my-app-error-rate", namespace: prod}
-    spec:
-      args: # a Rollout replaces these values to select the Pods of its new version
-        - {name: namespace, value: "prod"}
-        - {name: rollout, value: "my-app"}
-        - {name: hash, value: ".*"}
-      metrics: # a workload without requests needs another metric, such as the restarts of its Pods
-        - name: error-rate
-          interval: 30s
-          count: 4
-          failureLimit: 1
-          successCondition: len(result) &gt; 0 &amp;&amp; result[0] &lt; 0.01 # also fails without requests
-          provider:
-            prometheus:
-              address: FILL_IN_URL
-              # use the name and labels of your request counter, and scrape it at least every 20 s
-              query: |
-                (sum(rate(FILL_IN_COUNTER{
-                  namespace="{{args.namespace}}",pod=~"{{args.rollout}}-{{args.hash}}-.*",status=~"5.."
-                }[1m])) or vector(0))
-                /
-                sum(rate(FILL_IN_COUNTER{
-                  namespace="{{args.namespace}}",pod=~"{{args.rollout}}-{{args.hash}}-.*"
-                }[1m]))
-
-Example for Flagger:
-
-    analysis:
-      interval: 1m
-      threshold: 3
-      stepWeight: 10
-      maxWeight: 50
-      metrics: # also fails without requests
-        - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}</failure></testcase>
-    <testcase classname="rollouts.analysis_can_fail" name="production/prod-shop/Rollout/shop#step 2 (implementation)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
-kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Give the analysis at least one metric that tolerates fewer failures than it has measurements. A workload
-without requests needs another metric than the example. In a Helm chart, write each argument such as
-`{{args.hash}}` as `{{ "{{args.hash}}" }}`.
-
-Example for Argo Rollouts:
-
-    apiVersion: argoproj.io/v1alpha1
-    kind: AnalysisTemplate
-    metadata: {name: "my-app-error-rate", namespace: prod}
-    spec:
-      args: # a Rollout replaces these values to select the Pods of its new version
-        - {name: namespace, value: "prod"}
-        - {name: rollout, value: "my-app"}
-        - {name: hash, value: ".*"}
-      metrics: # a workload without requests needs another metric, such as the restarts of its Pods
-        - name: error-rate
-          interval: 30s
-          count: 4
-          failureLimit: 1
-          successCondition: len(result) &gt; 0 &amp;&amp; result[0] &lt; 0.01 # also fails without requests
-          provider:
-            prometheus:
-              address: FILL_IN_URL
-              # use the name and labels of your request counter, and scrape it at least every 20 s
-              query: |
-                (sum(rate(FILL_IN_COUNTER{
-                  namespace="{{args.namespace}}",pod=~"{{args.rollout}}-{{args.hash}}-.*",status=~"5.."
-                }[1m])) or vector(0))
-                /
-                sum(rate(FILL_IN_COUNTER{
-                  namespace="{{args.namespace}}",pod=~"{{args.rollout}}-{{args.hash}}-.*"
-                }[1m]))
-
-Example for Flagger:
-
-    analysis:
-      interval: 1m
-      threshold: 3
-      stepWeight: 10
-      maxWeight: 50
-      metrics: # also fails without requests
-        - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}</failure></testcase>
-    <testcase classname="rollouts.analysis_can_fail" name="production/prod-shop/Rollout/shop#step 5 (implementation)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
-kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
-How to fix it: Give the analysis at least one metric that tolerates fewer failures than it has measurements. A workload
-without requests needs another metric than the example. In a Helm chart, write each argument such as
-`{{args.hash}}` as `{{ "{{args.hash}}" }}`.
-
-Example for Argo Rollouts:
-
-    apiVersion: argoproj.io/v1alpha1
-    kind: AnalysisTemplate
-    metadata: {name: "my-app-error-rate", namespace: prod}
-    spec:
-      args: # a Rollout replaces these values to select the Pods of its new version
-        - {name: namespace, value: "prod"}
-        - {name: rollout, value: "my-app"}
-        - {name: hash, value: ".*"}
-      metrics: # a workload without requests needs another metric, such as the restarts of its Pods
-        - name: error-rate
-          interval: 30s
-          count: 4
-          failureLimit: 1
-          successCondition: len(result) &gt; 0 &amp;&amp; result[0] &lt; 0.01 # also fails without requests
-          provider:
-            prometheus:
-              address: FILL_IN_URL
-              # use the name and labels of your request counter, and scrape it at least every 20 s
-              query: |
-                (sum(rate(FILL_IN_COUNTER{
-                  namespace="{{args.namespace}}",pod=~"{{args.rollout}}-{{args.hash}}-.*",status=~"5.."
-                }[1m])) or vector(0))
-                /
-                sum(rate(FILL_IN_COUNTER{
-                  namespace="{{args.namespace}}",pod=~"{{args.rollout}}-{{args.hash}}-.*"
-                }[1m]))
-
-Example for Flagger:
-
-    analysis:
-      interval: 1m
-      threshold: 3
-      stepWeight: 10
-      maxWeight: 50
-      metrics: # also fails without requests
-        - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}</failure></testcase>
-    <testcase classname="rollouts.analysis_can_fail" name="production/prod-shop/Rollout/shop#step 8 (implementation)"><failure message="An analysis of a production rollout is missing or ineffective. Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements." type="high">An analysis of a production rollout is missing or ineffective
 kubectl get analysistemplate error-rate -n prod-shop: Metric `error-rate` can never fail: it tolerates 4 failures in 4 measurements.
 How to fix it: Give the analysis at least one metric that tolerates fewer failures than it has measurements. A workload
 without requests needs another metric than the example. In a Helm chart, write each argument such as
@@ -686,8 +554,6 @@ Example for Flagger:
         - {name: request-success-rate, interval: 1m, thresholdRange: {min: 99}}</failure></testcase>
     <testcase classname="rollouts.canary_steps" name="my-org/shop/charts/shop#Rollout/shop (design)"><failure message="A production release is not rolled out in small, controlled steps. The first step of Rollout `shop` receives 30% of the traffic. The limit is 25%." type="high">A production release is not rolled out in small, controlled steps
 my-org/shop/charts/shop/templates/rollout.yaml:16: The first step of Rollout `shop` receives 30% of the traffic. The limit is 25%.
-How to fix it: Lower the weight of the first step to 25% or less.</failure></testcase>
-    <testcase classname="rollouts.canary_steps" name="production/prod-shop/Rollout/shop (implementation)"><failure message="A production release is not rolled out in small, controlled steps. The first step of Rollout `shop` receives 30% of the traffic. The limit is 25%." type="high">A production release is not rolled out in small, controlled steps
 kubectl get rollout shop -n prod-shop: The first step of Rollout `shop` receives 30% of the traffic. The limit is 25%.
 How to fix it: Lower the weight of the first step to 25% or less.</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#main/deploy-preview (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
@@ -708,9 +574,8 @@ How to fix it: Apply prod-cluster/rollouts.yaml. It defines ClusterPolicy rollou
 prod-cluster/rollouts.yaml:8: Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override changes its failure action to Audit in namespace `prod-shop`.
 auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE).
 How to fix it: To enforce the policies, and let only Rollouts run Pods, run `auditor init --starter 3`.</failure></testcase>
-    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE)." type="high">Plain Deployments can bypass progressive delivery
+    <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`." type="high">Plain Deployments can bypass progressive delivery
 kubectl get validatingpolicies.policies.kyverno.io -A: ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`.
-auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE).
 How to fix it: To enforce the policies, and let only Rollouts run Pods, run `auditor init --starter 3`.</failure></testcase>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Deployment/pay-debug (implementation)"><failure message="A faulty release can reach all users of a service at once. No Rollout or Canary manages Deployment `pay-debug`." type="high">A faulty release can reach all users of a service at once
 kubectl get deployment pay-debug -n prod: No Rollout or Canary manages Deployment `pay-debug`.
@@ -790,17 +655,6 @@ Then run `kubectl rollout status deploy/NAME-primary`.
           kubectl argo rollouts status my-app -n prod --timeout 36m || { helm rollback my-app -n prod; exit 1; }</failure></testcase>
     <testcase classname="rollouts.first_exposure" name="my-org/shop/charts/shop#Rollout/shop (design)"><failure message="The first rollout step exposes too many users to a new release. With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%." type="medium">The first rollout step exposes too many users to a new release
 my-org/shop/charts/shop/templates/rollout.yaml:14: With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%.
-How to fix it: Turn on traffic routing, or run more replicas. With an autoscaler, raise its minimum instead of setting
-`replicas`. Without traffic routing, 3 replicas expose 25% of the traffic, and 9 replicas expose 10%.
-
-    replicas: 10
-    strategy:
-      canary:
-        canaryService: app-canary
-        stableService: app
-        trafficRouting:
-          nginx: {stableIngress: app}</failure></testcase>
-    <testcase classname="rollouts.first_exposure" name="production/prod-shop/Rollout/shop (implementation)"><failure message="The first rollout step exposes too many users to a new release. With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%." type="medium">The first rollout step exposes too many users to a new release
 kubectl get rollout shop -n prod-shop: With 2 replicas and without traffic routing, the first step of Rollout `shop` receives 34% of the traffic. The limit is 25%.
 How to fix it: Turn on traffic routing, or run more replicas. With an autoscaler, raise its minimum instead of setting
 `replicas`. Without traffic routing, 3 replicas expose 25% of the traffic, and 9 replicas expose 10%.
@@ -878,44 +732,14 @@ service. For a complete workflow, run `auditor explain release-workflow deploy`.
     <testcase classname="rollouts.stage_first" name="my-org/orders#release.yml (design)"/>
     <testcase classname="rollouts.stage_first" name="my-org/pay#release (design)"/>
   </testsuite>
-  <testsuite name="SBOM and provenance" tests="44" failures="15" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
+  <testsuite name="SBOM and provenance" tests="42" failures="13" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
     <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
 prod-cluster/attestations.yaml:62: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
-auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
-How to fix it: Correct the existing policy, or replace it. These images have different signers, and one policy would let each of them sign all images. List each image in `scope.production.images` instead of this pattern. Then run the audit again to get one policy for each image.</failure></testcase>
-    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (implementation)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
 kubectl get clusterpolicy require-attestations: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
 auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
 How to fix it: Correct the existing policy, or replace it. These images have different signers, and one policy would let each of them sign all images. List each image in `scope.production.images` instead of this pattern. Then run the audit again to get one policy for each image.</failure></testcase>
     <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#shop/attestation 2 (design)"><failure message="Images from untrusted builders can be deployed to production. ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || &#x27;https://gocdnext.example.com/builders/gocdnext-agent&#x27;` has a default value, so it also accepts provenance that names no builder." type="high">Images from untrusted builders can be deployed to production
 prod-cluster/attestations.yaml:65: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` has a default value, so it also accepts provenance that names no builder.
-How to fix it: Compare the builder ID in the policy with the exact ID of your builder, and add this ID to
-`scope.builders`.
-
-Example for Kyverno ClusterPolicy:
-
-    - type: https://slsa.dev/provenance/v1
-      conditions:
-        - all:
-            - key: "{{ runDetails.builder.id }}"
-              operator: Equals
-              value: FILL_IN_BUILDER
-
-Example for Kyverno ImageValidatingPolicy:
-
-    validations:
-      - message: The image needs provenance from the release pipeline.
-        expression: &gt;-
-          (images.containers + images.initContainers + images.ephemeralContainers).all(image,
-          verifyAttestationSignatures(image, attestations.provenance, [attestors.release]) &gt; 0 &amp;&amp;
-          extractPayload(image, attestations.provenance).predicate.runDetails.builder.id ==
-          'FILL_IN_BUILDER')
-
-Example for auditor.yaml:
-
-    scope:
-      builders: [FILL_IN_BUILDER]</failure></testcase>
-    <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#shop/attestation 2 (implementation)"><failure message="Images from untrusted builders can be deployed to production. ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || &#x27;https://gocdnext.example.com/builders/gocdnext-agent&#x27;` has a default value, so it also accepts provenance that names no builder." type="high">Images from untrusted builders can be deployed to production
 kubectl get clusterpolicy require-attestations: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` has a default value, so it also accepts provenance that names no builder.
 How to fix it: Compare the builder ID in the policy with the exact ID of your builder, and add this ID to
 `scope.builders`.

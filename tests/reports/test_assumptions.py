@@ -52,7 +52,7 @@ def workbook(report):
 
 OUTPUTS = {name: lambda report, name=name: render(report, name).decode() for name in reports.formats()} | {
     "xlsx": workbook,
-    "first screen": screen,
+    "details": lambda report: screen(report, verbose=True),
     "explain": lambda report: printed(text.show_results, report, report.results),
     "notification": notification,
 }
@@ -110,9 +110,8 @@ def test_every_output_states_the_assumption_about_another_system(audit_platform,
 
 def test_a_system_replaces_the_job_and_lacks_no_approval(audit_platform):
     report = audit_platform("Netlify", "pass")
-    page = flat(screen(report))
-    assert "A change to production through Git needs 2 people. This relies on " in page
-    assert re.search(r"Q\d Netlify deploys only", page)
+    assert "Not read: Netlify (not supported)" in screen(report)
+    assert answer(report).headline == "A change to production through Git needs 2 people"
     assert re.search(r"Not evaluated: \d+ controls about jobs for Netlify", flat(screen(report, verbose=True)))
 
 
@@ -188,10 +187,12 @@ def test_a_missing_gate_is_no_defect_of_the_reviewed_process(process, state):
     assert ("with the process `reviewed`" in answer(people.report({"a": service})).detail) == (process == "reviewed")
 
 
-def test_the_first_screen_prints_the_entry_for_an_observed_system():
+def test_the_details_print_the_entry_for_an_observed_system():
     line = "services: {my-org/a: {deployed_by: vercel}}"
     system = OtherSystem(name="vercel[bot]", basis="observed", setting=line, at=people.JOB)
-    page = flat(screen(people.report({"my-org/a": minimal.changed(people.service(1, 1), deployed_by=[system])})))
+    page = flat(
+        screen(people.report({"my-org/a": minimal.changed(people.service(1, 1), deployed_by=[system])}), verbose=True)
+    )
     assert "records show that vercel[bot] deploys production" in page
     assert line in page
     assert "no one deploys there directly" not in page

@@ -42,11 +42,11 @@ def test_formats_for_people_agree_with_the_json_report(with_advice, name):
 
     page = read(with_advice, name)
 
-    assert set(re.findall(r"(\d+) problems(?: \(| ·| with)", page)) == {str(problems)}
-    assert set(re.findall(r"problems (?:\(|· |with )(\d+) findings", page)) == {str(findings)}
-    assert set(re.findall(r"(?:\d of|all) (\d+) (?:services|repositories)", page)) == {str(services)}
-    asked = re.findall(r"(\d+) open questions", read(with_advice, "screen"))
-    assert set(re.findall(r"(\d+) open questions", page)) <= set(asked)
+    assert set(re.findall(r"Problems: (?:3 of )?(\d+) ", page)) == {str(problems)}
+    assert set(re.findall(r"(\d+) problems(?: ·| with)", page)) <= {str(problems)}
+    assert name == "screen" or f" {findings} findings (" in page
+    assert set(re.findall(r"Services: \d+ of (\d+) ready", page)) == {str(services)}
+    assert set(re.findall(r"(?:\d of|all) (\d+) (?:services|repositories)", page)) <= {str(services)}
 
 
 def test_the_page_lists_advice_that_it_does_not_count():
@@ -54,16 +54,6 @@ def test_the_page_lists_advice_that_it_does_not_count():
     report = minimal.make([minimal.result("duties.gate_quorum", "fail", enforced=False, findings=[finding])])
     assert '<b class="number">1</b>' in render(report, "html").decode()
     assert "1 finding as advice" in answer(report).headline
-
-
-def test_the_screen_names_the_omitted_rows_that_are_no_services():
-    report = people.report({f"my-org/app-{n:02}": people.service(2, 2) for n in range(12)})
-    table = readiness_of(report)
-    rows = [*table.shown[:-1], replace(table.shown[-1], kind="repository")]
-    page = read(replace(report, readiness=replace(table, rows=rows, services=rows)), "screen")
-
-    assert "11 services" in page
-    assert "and 7 more, including 1 repository (all: -v)" in page
 
 
 @pytest.mark.parametrize(
@@ -83,6 +73,6 @@ def test_the_headline_counts_the_services_of_the_title(failed, share):
     rows = [replace(row, kind="repository") if row.name == "my-org/gitops" else row for row in table.shown]
     report = replace(report, readiness=replace(table, rows=rows, services=rows))
 
-    assert f"2 services · 2026-11-24 ✕ {share} can be changed without a second person." in read(report, "screen")
+    assert "Services: 0 of 2 ready" in read(report, "screen")
     for name in ("markdown", "html"):
         assert f"can change production in {share}" in read(report, name)

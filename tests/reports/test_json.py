@@ -6,6 +6,7 @@ import pytest
 from auditor.errors import EvidenceError
 from auditor.reports import json
 from auditor.reports.common.problems import list_lines
+from auditor.reports.common.unread import list_unread
 from tests.reports import minimal
 
 
@@ -87,7 +88,7 @@ def test_pieces_equal_the_complete_report(count):
         f"s{number}": source for number in range(count, 0, -1) for source in [next(iter(small.sources.values()))]
     }
     large = msgspec.structs.replace(small, results=results, sources=sources, gaps=[])
-    large = msgspec.structs.replace(large, problems=list_lines(large))
+    large = msgspec.structs.replace(large, problems=list_lines(large), unread=list_unread(large))
     complete = json._replace_surrogates(msgspec.to_builtins(large, order="sorted"))
     complete = {name: value for name, value in complete.items() if value or name not in json.OPTIONAL}
     assert (

@@ -12,16 +12,16 @@ def test_order_of_sections() -> None:
     page = markdown.render(minimal.full())
     assert page.startswith("## auditor: 💥 ")
     order = [
-        "| Service | Ready | People |", "### Fix first", "<details><summary>Problems (3)</summary>",
+        "| Service | Ready | People |", "### Problems: ", "**Not read:** ", "**Next:** ", "<details><summary>Problems (3)</summary>",
         "`signatures.admission_policy` (critical)",
-        "- `default/prod|ghcr.io/my-org/*`: prod is not covered `cluster/kyverno policy.yaml:7`", "<summary>Errors (1)", "<summary>Open questions (2)",
+        "- `default/prod|ghcr.io/my-org/*`: `cluster/kyverno policy.yaml:7`", "<summary>Errors (1)", "<summary>Open questions (2)",
         "Reasons by service (2)", "❌ signatures: ", "| Separation of duties | 💥 error |",
         "<details><summary>Waived (1)</summary>", "OPS-7", "<details><summary>Not evaluated (1)</summary>", "no server is read",
         "<details><summary>Assumptions (", "<summary>Scope and evidence",
     ]  # fmt: skip
     places = [page.index(text) for text in order]
     assert places == sorted(places)
-    assert page.count("<details>") == page.count("</details>") == 9
+    assert page.count("<details>") == page.count("</details>") == 10
     assert page.count("Do what digests.plugins\\_pinned says.") == 1
 
 
@@ -143,7 +143,7 @@ def test_result_is_one_entry() -> None:
         minimal.finding("by tag", "prod", 19, fix="Pin it:\n\n    image: a@sha256:1"),
     ]
     page = markdown.render(minimal.make([minimal.result("digests.plugins_pinned", "fail", "a", findings=findings)]))
-    assert "- `a`: by tag `.gocdnext/prod.yaml:12`\n  - `.gocdnext/prod.yaml:19`\n" in page
+    assert "- `a`: `.gocdnext/prod.yaml:12`\n  - `.gocdnext/prod.yaml:19`\n" in page
     assert (page.count("Pin it"), page.count("image: a@sha256:1"), page.count("Do what")) == (1, 1, 0)
     assert "<summary>Problems (1)" in page
 
@@ -152,7 +152,7 @@ def test_the_scope_is_listed() -> None:
     """Unsupported products are visible. The details have the configuration and the deployment targets."""
     unsupported = [Unsupported(product="GitHub Actions", files=[".github/workflows/ci.yml"])]
     page = markdown.render(minimal.make([], other_namespaces=["stage"], unsupported=unsupported))
-    assert "Not supported: GitHub Actions (.github/workflows/ci.yml)" in page.partition("<details>")[0]
+    assert "GitHub Actions (add `github_actions` to `sources`)" in page.partition("<details>")[0]
     assert "evaluated with `auditor.yaml`." in page
     assert "- Production: namespaces prod, production; environments prod, production\n" in page
     assert "`stage` receives deployments, but is not production" in page

@@ -1,14 +1,12 @@
 """The visible part of Markdown pages: its length, its order, and its diagram."""
 
 import re
-from pathlib import Path
 
 import pytest
 
 from auditor.compare import Sides, compare
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.evidence import Unsupported
-from auditor.reports import json as report_json
 from auditor.reports import markdown
 from auditor.reports.markdown.diagram import diagram
 from tests.reports import compared, hostile, minimal, people
@@ -71,14 +69,6 @@ def adding_long_fixes():
 def test_a_comment_has_at_most_40_visible_lines(report):
     """The marker of the comment is one of them."""
     assert len(visible(report()).splitlines()) < 40
-
-
-def test_a_fix_that_another_refers_to_is_visible(monkeypatch):
-    monkeypatch.setattr(markdown.audit_summary, "FIRST", 2)
-    page = visible(report_json.decode((Path(__file__).parents[2] / "reports/demo/report.json").read_bytes()))
-    assert "With fix 3, " in page
-    assert "**Fix 3:** " in page
-    assert "```mermaid" in page
 
 
 def test_the_diagram_has_the_paths_before_and_after():

@@ -9,7 +9,6 @@ from auditor.model.question import Question
 from auditor.policy import verdict
 from tests import regenerate
 from tests.reports import minimal
-from tests.reports.text.screens import screen
 
 FINDING, QUESTION = "The image is unsigned.", "The registry was not read."
 
@@ -30,7 +29,10 @@ def make(**fields):
 def test_lists_show_them_only_if_controls_are_selected(name):
     for only in ([], ["a.b1"]):
         page = render(make(only=only), name).decode()
-        assert ("Problem 1" in page or "### 1." in page, QUESTION in page) == (bool(only), bool(only)), page
+        assert (any(start in page for start in ("Problem 1", "\n1. ", "### 1.")), QUESTION in page) == (
+            bool(only),
+            bool(only),
+        ), page
 
 
 @pytest.mark.parametrize("name", ["json", "sarif"])
@@ -47,11 +49,9 @@ def test_the_comment_of_a_check_omits_them(name):
     assert ("a.b1" in render(checked, name).decode()) == (name == "json")
 
 
-def test_the_table_has_no_marks_if_all_five_are_postponed():
+def test_documents_have_no_marks_if_all_five_are_postponed():
     report = regenerate.demo()
     postponed = replace(report, readiness=replace(report.readiness, postponed=list(report.readiness.overall)))
     for each, has_marks in ((report, True), (postponed, False)):
-        first = screen(each)
-        assert ("signatures  digests" in first, "ready for production" in first) == (has_marks, has_marks)
         assert ("| Signatures |" in render(each, "markdown").decode()) == has_marks
         assert (">Signatures <small>" in render(each, "html").decode()) == has_marks

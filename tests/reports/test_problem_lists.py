@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from auditor.compare import Sides, compare
 from auditor.policy import verdict
 from auditor.reports import github, html, markdown, text
-from auditor.reports.common import outline, readiness
+from auditor.reports.common import outline
 from auditor.reports.common.annotations import annotate
 from auditor.reports.common.problems import list_problems
 from tests import regenerate
@@ -23,7 +23,7 @@ def test_each_problem_once_with_the_same_number() -> None:
     report = regenerate.demo()
     problems = list_problems(report)
     expected = [(str(problem.number), problem.id) for problem in problems]
-    for module, start in ((text, r"\nProblem (\d+):"), (html, r'"number">(\d+)<'), (markdown, r"\n### (\d+)\.")):
+    for module, start in ((text, r"\n(\d+)\. "), (html, r'"number">(\d+)<'), (markdown, r"\n### (\d+)\.")):
         found = re.findall(start + r".*?\b(P-[0-9a-f]+)", module.render(report), re.DOTALL)
         assert sorted(found) == sorted(expected), module.__name__
     annotated = re.findall(r"title=([\w.]+)::Problem (\d+):", github.render(report))
@@ -57,13 +57,12 @@ def test_regressions_with_one_fix_are_one_annotation() -> None:
     assert all(control in annotation.title + annotation.text for control in edit.controls)
 
 
-@pytest.mark.parametrize(("count", "expected"), [(1, "signatures (postponed)"), (5, readiness.POSTPONED)])
-def test_postponed_prerequisites(count: int, expected: str) -> None:
+@pytest.mark.parametrize("count", [1, 5])
+def test_postponed_prerequisites(count: int) -> None:
     controls = {f"a.b{n}": minimal.control(f"a.b{n}", prerequisite=n, enforced=n > count) for n in range(1, 6)}
     failed = minimal.result("a.b1", "fail", enforced=False, findings=[minimal.finding()])
     report = make([failed], controls=controls)
-    assert expected in text.render(report)
-    assert all("Postponed in auditor.yaml: " in module.render(report) for module in (markdown, html))
+    assert all("Postponed in auditor.yaml: " in module.render(report) for module in (text, markdown, html))
 
 
 def test_a_problem_begins_with_the_finding_that_a_waiver_does_not_cover():

@@ -17,13 +17,14 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.gap import Gap
 from auditor.model.question import Answer, Assumption, Question, Topic
 from auditor.model.report import Reason
+from auditor.model.run import SavedAs
 from auditor.reports.common.answer import answer
 from tests.policy import confirming
 from tests.reports import minimal, people
 from tests.reports.text.screens import flat, screen
 
 ID = "my-org/pay#input/acme/build"
-FOR_PEOPLE = ("terminal", "text", "markdown", "html")
+FOR_PEOPLE = ("text", "markdown", "html")
 
 
 def page(report, name):
@@ -64,14 +65,18 @@ def confirmed(tmp_path_factory):
     ("count", "clause"), [(0, ""), (1, "This relies on 1 assumption."), (3, "This relies on 3 assumptions.")]
 )
 def test_the_headline_counts_the_assumptions(count, clause):
-    found = answer(passing(count), is_brief=True)
-    assert (found.status, found.headline, found.detail) == ("pass", "A change to production needs 2 people", clause)
+    found = answer(passing(count))
+    assert (found.status, found.headline, found.detail) == (
+        "pass",
+        "A change to production needs 2 people",
+        f"{clause} You require 2.".strip(),
+    )
 
 
 @pytest.mark.parametrize("name", FOR_PEOPLE)
 def test_a_pass_names_its_assumptions_and_claims_no_more(name):
     text = page(passing(2), name)
-    assert "This relies on 2 assumptions." in text
+    assert ("✓ met (2 assumptions)" if name == "text" else "This relies on 2 assumptions.") in text
     assert "App 1 merges nothing." in text
     assert text.count("accounts are not compromised") == 1
     assert not re.search(r"(?i)every (change|path)", text)
@@ -80,22 +85,23 @@ def test_a_pass_names_its_assumptions_and_claims_no_more(name):
 def test_each_passed_service_has_its_own_count():
     services = {"my-org/pay": passing(3).services["my-org/pay"], "my-org/site": passing(1).services["my-org/pay"]}
     report = people.report(services | {"my-org/shop": people.service(1, 1)})
-    assert "The ✓ for 2 people rests on 4 assumptions." in page(report, "terminal")
+    assert "✓ met (4 assumptions)" in page(report, "terminal")
     assert "if 3 assumptions hold my-org/pay ✓ 2 people, if 1 assumption holds my-org/site" in page(report, "text")
 
 
-@pytest.mark.parametrize("name", ["terminal", "text", "github"])
+@pytest.mark.parametrize("name", ["text", "github"])
 def test_one_cause_is_shown_once(name):
     text = page(unknown(), name)
     assert (text.count("The action is not described."), text.count("tools: [build]")) == (1, 1)
     assert re.search(r"Q1\b.*3 (unknown )?results", text)
 
 
-def test_an_open_question_is_the_next_step_without_findings():
-    assert f"All answers: auditor explain {shorten_id(ID)}" in page(unknown(), "terminal")
+def test_an_open_question_is_the_next_step_of_a_saved_audit_without_findings():
+    report = replace(unknown(), saved_as=SavedAs(report="r.json"))
+    assert page(report, "terminal").endswith(f"Next: auditor explain --report r.json {shorten_id(ID)}")
 
 
-@pytest.mark.parametrize("name", ["terminal", "markdown", "html"])
+@pytest.mark.parametrize("name", ["text", "markdown", "html"])
 def test_questions_that_only_a_better_token_answers_are_one_line(name):
     owner = Answer(type="permission", text=f"Ask an owner to run {describe_owner_audit('github.com')}.")
     administrator = Answer(type="permission", text=ask_administrator("github.com"))
@@ -106,9 +112,9 @@ def test_questions_that_only_a_better_token_answers_are_one_line(name):
         for n, each in enumerate(answers)
     ]
     text = page(replace(unknown(), questions=found), name)
-    assert re.search(r"token can answer 3 questions\..*gh auth refresh.*auditor audit", text)
+    assert re.search(r"some GitHub settings.{0,99}Ask an owner to run .{0,50}gh auth refresh.*auditor audit", text)
     assert "Setting 3 is hidden." in text
-    assert ("Setting 0 is hidden." in text) == (name != "terminal")  # in the folded details
+    assert "Not read: some GitHub settings (ask an owner)" in page(replace(unknown(), questions=found), "terminal")
 
 
 @pytest.mark.parametrize("name", ["sarif", "sarif-github", "csv", "xlsx", "junit", "ocsf", "oscal"])
@@ -131,10 +137,10 @@ def test_a_question_stays_text(name):
 @pytest.mark.parametrize("name", FOR_PEOPLE)
 def test_a_confirmed_service_is_neither_unknown_nor_passed(confirmed, name):
     text = page(confirmed, name)
-    assert "A change to production needs 2 people" in text
-    assert "This relies on 1 confirmation" in text
+    assert name == "text" or re.search("A change to production needs 2 people.*This relies on 1 confirmation", text)
+    assert "Not read: the evidence for 1 confirmed result" in page(confirmed, "terminal")
     assert "1 confirmed" in text
-    assert ("Confirmed as safe" if name == "terminal" else "Zoe has read the settings.") in text
+    assert "Zoe has read the settings." in text
     assert not re.search(r"It is unknown|\b1 unknown", text)
 
 
@@ -153,9 +159,9 @@ def test_assumptions_are_ordered_by_their_concern():
     found = [
         Assumption(topic=Topic(id=f"#{n}"), text=f"About {each}.", concern=each) for n, each in enumerate(concerns)
     ]
-    text = page(people.report({"my-org/pay": replace(people.service(2, 2), assumptions=found)}), "terminal")
+    text = page(people.report({"my-org/pay": replace(people.service(2, 2), assumptions=found)}), "text")
     assert re.findall(r"About (\w+)", text) == ["deployment", "access", "other", "unmodeled"]
-    assert "This relies on 4 assumptions." in text
+    assert "✓ met (4 assumptions)" in text
     assert "Copilot Auto-approval" in text
 
 

@@ -48,7 +48,8 @@ def test_all_documents_show_the_same_marks(marks, tmp_path):
     report, signs = with_marks(marks), [SIGNS[mark] for mark in marks]
     assert re.findall(r'"mark"><b[^>]*>(.)', html_table(report)) == ["✓", *signs]
     assert f"| app | not ready | ✅ 2 people | {' | '.join(map(MARK_SIGNS.get, marks))} |" in markdown.render(report)
-    assert all(f"{sign} {title}" in text.render(report) for sign, title in zip(signs, COLUMNS.values(), strict=True))
+    in_terminal = ["?" if mark == "not_evaluated" else SIGNS[mark] for mark in marks]
+    assert f"app ✓ {' '.join(in_terminal)} " in " ".join(text.render(report).split())
 
     story = Story(tmp_path / "store")
     story.run(1, None, **{key: getattr(report, key) for key in ("results", "controls", "services", "readiness")})
@@ -77,7 +78,7 @@ def test_a_name_cannot_add_a_cell():
 
 def test_the_demo_states_what_is_ready_and_what_is_missing(demo):
     table = html_table(demo)
-    assert "1 of 5 services is ready for production: orders" in table
+    assert "Services: 1 of 5 ready in my-org" in table
     pay = table.partition(">pay</bdi>")[2].partition("</tr>")[0]
     assert "Lacks signatures, digests and rollouts." in pay
     assert "Admission policies reject unsigned images" not in pay, "it passes only in the manifests"

@@ -14,7 +14,6 @@ from auditor.model.report import Reason, Report, Result
 from auditor.reports import html, markdown, text
 from auditor.reports.common import repeated
 from auditor.reports.common.words import KNOWN
-from auditor.reports.text import lines, summary
 from tests.reports import minimal
 
 CONTROL = "duties.gate_quorum"
@@ -117,8 +116,7 @@ def test_unknown_reasons_that_name_their_repository():
     gaps = [Gap("gate", f"my-org/{n}", f"my-org/{n} was not read.", "test.unread", hint=f"Add {n}.") for n in NAMES]
     results = [failed(name, status="unknown", findings=[], reasons=[Reason(gap=NAMES.index(name))]) for name in NAMES]
     report = organization(results, gaps=gaps)
-    short = "\n".join(line.plain for line in lines.lay_out(summary.lines(report, 100, "explain"), 100))
-    for page in map(words, (short, text.render(report), markdown.render(report))):
+    for page in map(words, (text.render(report), markdown.render(report))):
         assert (page.count("was not read"), page.count("Add app-00."), page.count("Add app-01.")) == (1, 1, 0)
         assert re.search("and [89] more", page)
 

@@ -10,7 +10,7 @@ from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.regressions import select_severe
 from auditor.model import exit_codes
 from auditor.model.control import SEVERITIES
-from auditor.model.report import Report, Result, Unread
+from auditor.model.report import NotRead, Report, Result
 from auditor.reports.common import regressions
 from auditor.reports.common.problem_parts import Group
 from auditor.reports.common.problems import Problem, list_problems
@@ -36,7 +36,7 @@ def rank(report: Report, results: Iterable[Result] | None = None) -> list[Proble
     return list_problems(report, (each for each in (report.results if results is None else results) if each.enforced))
 
 
-def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[Unread], commands: Commands) -> str:
+def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[NotRead], commands: Commands) -> str:
     """Return the command to run next. For the audit of a job, it begins with the download of the run."""
     if not report.saved_as:
         return one_line(_choose_command(report, problems, unread, commands))
@@ -45,7 +45,7 @@ def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[Unre
     return one_line(" && ".join(filter(None, [saved_commands.format_download(report.saved_as), command])))
 
 
-def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequence[Unread], commands: Commands) -> str:
+def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequence[NotRead], commands: Commands) -> str:
     first = problems[0] if problems and problems[0].enforced else None
     # A new audit has no regressions, so it can number the problems differently.
     name = first.id if first and report.regressions is not None and not report.saved_as else "1"
@@ -53,6 +53,8 @@ def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequenc
         return f"{commands.explain} {name}"
     if report.saved_as and report.exit_code == exit_codes.UNKNOWN and (question := _find_failing_question(report)):
         return f"{commands.explain} {shorten_id(question)}"
+    if report.no_production is not None:  # the details have the lines that name production
+        return _format_details(commands)
     if source := commands.audit and next((each for each in unread if each.options or each.needs_token), None):
         online = commands.audit.replace(" --offline", "")
         return (

@@ -10,8 +10,8 @@ from auditor.model.gap import Gap
 from auditor.model.ids import join_id
 from auditor.model.question import UNREAD_CODE
 from auditor.model.record import ORGANIZATION
-from auditor.model.report import Report, Unread, needs_unconfigured_source
-from auditor.reports.common import no_production, services, unverified, view
+from auditor.model.report import NotRead, Report, needs_unconfigured_source
+from auditor.reports.common import assumptions, no_production, services, unverified, view
 from auditor.reports.common.readiness import COLUMNS, readiness_of
 from auditor.reports.common.readiness.counts import list_services
 from auditor.reports.common.readiness.left_out import describe_left_out
@@ -19,7 +19,7 @@ from auditor.reports.common.words import one_line, sentences
 from auditor.words import capitalize, inflect, plural, shorten_list
 
 FAILED = "failed"
-"""`Unread.how` of a configured source that did not answer."""
+"""`NotRead.how` of a configured source that did not answer."""
 _SERVERS = {"github": "GitHub", "gocdnext": "gocdnext", "kubernetes": "a cluster", "registry": "a registry"}
 """Collector -> what it reads."""
 _WORKFLOWS = "GitHub Actions"
@@ -27,18 +27,27 @@ _WORKFLOWS = "GitHub Actions"
 _MOST_NAMES = 3
 
 
-def list_unread(report: Report) -> list[Unread]:
+def list_unread(report: Report) -> list[NotRead]:
     """Return everything that limits the results. It is empty only if no result is unknown, and nothing is left out."""
     sources = list(_list_sources(report))
-    return [*_list_failed(report), *sources, *_list_left_out(report), *_list_evidence(report, has_source=bool(sources))]
+    found = [
+        *_list_failed(report),
+        *sources,
+        *_list_left_out(report),
+        *_list_evidence(report, has_source=bool(sources)),
+    ]
+    marks = (mark for row in list_services(readiness_of(report)) for mark in row.marks)
+    if not found and (count := sum(mark in ("unknown", "not_evaluated") for mark in marks)):
+        return [NotRead(what=f"the evidence for {plural(count, 'mark')}", instruction="Run `auditor explain SERVICE`.")]
+    return found
 
 
-def describe(entry: Unread) -> str:
+def describe(entry: NotRead) -> str:
     """Return an entry for a short list, such as `a cluster (--context)`."""
     return f"{entry.what} ({entry.how})" if entry.how else entry.what
 
 
-def _list_failed(report: Report) -> Iterator[Unread]:
+def _list_failed(report: Report) -> Iterator[NotRead]:
     clusters = {gap.path: gap for gap in reversed(report.gaps) if gap.kind == "cluster" and gap.origin == "live"}
     failed = {f"cluster {one_line(name)}": gap for name, gap in sorted(clusters.items())}
     if not clusters and (gap := find_unread_server(report)):
@@ -47,10 +56,10 @@ def _list_failed(report: Report) -> Iterator[Unread]:
         if gap.transient and gap.path not in clusters and _name_server(report, gap) not in failed:
             failed.setdefault(f"a part of {_name_server(report, gap)}", gap)
     for what, gap in failed.items():
-        yield Unread(what=what, how=FAILED, instruction=one_line(sentences([gap.reason, gap.hint])))
+        yield NotRead(what=what, how=FAILED, instruction=one_line(sentences([gap.reason, gap.hint])))
     if any(gap.topic and is_about_role(gap.topic.part_of or "") for gap in report.gaps if gap.kind == "workload"):
         instruction = "Services can be missing, because the account cannot list all resource types."
-        yield Unread(what="some workloads", how="not permitted", instruction=instruction)
+        yield NotRead(what="some workloads", how="not permitted", instruction=instruction)
 
 
 def _name_server(report: Report, gap: Gap) -> str:
@@ -58,7 +67,7 @@ def _name_server(report: Report, gap: Gap) -> str:
     return _SERVERS.get(source.collector if source else "", "a source")
 
 
-def _list_sources(report: Report) -> Iterator[Unread]:
+def _list_sources(report: Report) -> Iterator[NotRead]:
     """Yield the sources that the audit lacks, although they would settle a mark."""
     missing = {name for each in report.controls.values() for names in (each.missing or {}).values() for name in names}
     people = services.describe_people(services.minimum(report))
@@ -69,21 +78,21 @@ def _list_sources(report: Report) -> Iterator[Unread]:
     )
     if not has_repository:
         instruction = "Clone the repositories that build and deploy the services, and run the audit there."
-        yield Unread(
+        yield NotRead(
             what="repositories", how="run in a checkout", instruction=instruction, marks=[people, "migrations"]
         )
     elif unverified.needs_settings(report):
         instruction = one_line(unverified.next_step(report))
         needs_token = bool(list_login_commands(instruction))
         how = "set GITHUB_TOKEN" if needs_token else "see auditor.yaml"
-        yield Unread(what="GitHub settings", how=how, instruction=instruction, marks=[people], needs_token=needs_token)
+        yield NotRead(what="GitHub settings", how=how, instruction=instruction, marks=[people], needs_token=needs_token)
     elif commands := _find_owner_commands(report):
         # Only the commands for an owner of the organization refresh the token.
         role = "an owner" if REFRESH in commands else "an administrator"
         instruction = f"Ask {role} to run {commands}."
-        yield Unread(what="some GitHub settings", how=f"ask {role}", instruction=instruction, marks=[people])
+        yield NotRead(what="some GitHub settings", how=f"ask {role}", instruction=instruction, marks=[people])
     if running and running.registries and "sources.registry" in missing:
-        yield Unread(
+        yield NotRead(
             what="signatures",
             how="--registry",
             instruction=f"Add `--registry` for {shorten_list(running.registries, _MOST_NAMES)}.",
@@ -95,7 +104,7 @@ def _list_sources(report: Report) -> Iterator[Unread]:
     has_unknown = any("unknown" in row.marks[1:] for row in rows)
     is_asked = running or any(gap.kind == "cluster" and gap.origin == "live" for gap in report.gaps)
     if not is_asked and (may_have_cluster or has_unknown):
-        yield Unread(
+        yield NotRead(
             what="a cluster",
             how="--context",
             instruction="If the services run on Kubernetes, add `--context NAME` for each production cluster.",
@@ -110,7 +119,7 @@ def _list_sources(report: Report) -> Iterator[Unread]:
     for identity, what in others.items():
         if (question := asked.get(identity)) and has_repository:
             instruction = one_line(question.answers[0].text if question.answers else question.text)
-            yield Unread(what=what, instruction=instruction, marks=[people])
+            yield NotRead(what=what, instruction=instruction, marks=[people])
 
 
 def _find_owner_commands(report: Report) -> str:
@@ -121,29 +130,33 @@ def _find_owner_commands(report: Report) -> str:
     return max(commands, key=len, default="")
 
 
-def _list_left_out(report: Report) -> Iterator[Unread]:
+def _list_left_out(report: Report) -> Iterator[NotRead]:
     """Yield what was found, but not evaluated."""
     if report.no_production is not None:
-        yield Unread(what="production", how="set scope.production", instruction=no_production.sentence(report))
+        yield NotRead(what="production", how="set scope.production", instruction=no_production.sentence(report))
     for each in readiness_of(report).unlisted or ():
-        yield Unread(what=f"`{one_line(each.name)}`", instruction=one_line(each.reason))
+        yield NotRead(what=f"`{one_line(each.name)}`", instruction=one_line(each.reason))
     if left_out := describe_left_out(report.scope):
         names = [one_line(name) for name in report.scope.running.other_stages] if report.scope.running else []
         what = f"{inflect(len(names), 'namespace')} {shorten_list(names, _MOST_NAMES)}" if names else "some images"
-        yield Unread(what=what, how="left out", instruction=f"{capitalize(left_out)}.")
+        yield NotRead(what=what, how="left out", instruction=f"{capitalize(left_out)}.")
     for entry in report.unsupported:
         how = "limited support" if entry.product in PARTLY_READ else "not supported"
         how = "add `github_actions` to `sources`" if entry.product == _WORKFLOWS else how
         files = shorten_list([one_line(file) for file in entry.files], _MOST_NAMES)
-        yield Unread(what=one_line(entry.product), how=how, instruction=f"See {files}." if files else "")
+        yield NotRead(what=one_line(entry.product), how=how, instruction=f"See {files}." if files else "")
+    systems = {each.name: service for service in report.services.values() for each in service.deployed_by or ()}
+    for name in sorted(systems.keys() - {entry.product for entry in report.unsupported}):
+        instruction = assumptions.describe_systems([systems[name]]) or "Another system deploys, which has no source."
+        yield NotRead(what=one_line(name), how="not supported", instruction=instruction)
     if report.only:
         skipped = sum(not control.assessed for control in report.controls.values())
-        yield Unread(what=plural(skipped, "control"), how="not selected", instruction="Remove `--control`.")
+        yield NotRead(what=plural(skipped, "control"), how="not selected", instruction="Remove `--control`.")
     if periods := [one_line(each.text) for each in report.questions if each.id.startswith(SHORTER_PERIOD)]:
-        yield Unread(what="a part of the audit period", instruction=" ".join(periods))
+        yield NotRead(what="a part of the audit period", instruction=" ".join(periods))
 
 
-def _list_evidence(report: Report, *, has_source: bool) -> Iterator[Unread]:
+def _list_evidence(report: Report, *, has_source: bool) -> Iterator[NotRead]:
     """Yield the number of results that lack evidence. `has_source`: a missing source is listed, so the results that
     only need a source are not counted again."""
     unknown = [each for each in report.results if each.status == "unknown" and not each.confirmed_by]
@@ -151,7 +164,7 @@ def _list_evidence(report: Report, *, has_source: bool) -> Iterator[Unread]:
         unknown = [each for each in unknown if not needs_unconfigured_source(each, report.gaps)]
     if count := sum(not each.repeats for each in unknown):
         what = f"the evidence for {plural(count, 'result')}"
-        yield Unread(what=what, how="-v shows why", instruction="Answer the open questions.")
+        yield NotRead(what=what, how="-v shows why", instruction="Answer the open questions.")
     if count := sum(bool(each.confirmed_by) for each in report.results):
         instruction = "Two people have confirmed these settings in auditor.yaml."
-        yield Unread(what=f"the evidence for {plural(count, 'confirmed result')}", instruction=instruction)
+        yield NotRead(what=f"the evidence for {plural(count, 'confirmed result')}", instruction=instruction)

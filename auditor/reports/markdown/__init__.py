@@ -9,11 +9,12 @@ from collections.abc import Iterator
 from textwrap import indent
 
 from auditor.model.record import group_by
-from auditor.model.report import Report, Result, Unread
+from auditor.model.report import NotRead, Report, Result
 from auditor.reports.common import assumptions, changes, outline, repeated, unapplied, unread, view
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.problems import Problem, list_due_problems
-from auditor.reports.common.question_list import TITLES
+from auditor.reports.common.question_list import TITLES, count_open, count_settled
+from auditor.reports.common.services import rows as list_rows
 from auditor.reports.common.shared import (
     describe_waiver,
     headline,
@@ -89,6 +90,7 @@ def _scope(report: Report) -> list[str]:
     return [
         f"- {view.describe_containers(report)}, evaluated {settings}. {text(view.verdict(report)[1])}",
         f"- Production: {text(view.production(report))}",
+        *(f"- {prose(count)}." for count in [count_open(report), count_settled(report, list_rows(report))] if count),
         *([f"- Not evaluated: {prose(systems)}."] if (systems := assumptions.describe_job_controls(report)) else []),
     ]
 
@@ -158,7 +160,8 @@ def _problem(report: Report, listed: outline.Outline, shown: Shown, *, is_brief:
             above.append(f"{control}: {text(risk)}")
             for same in groups:
                 further = [] if is_brief else outline.take_further_fixes(report, edit, same[0], seen)
-                failure = _brief_failure(report, same[0]) if is_brief else _failure(report, same[0], risk)
+                stated = problem.message if same[0].key == problem.result.key else ""
+                failure = _brief_failure(report, same[0]) if is_brief else _failure(report, same[0], risk, stated)
                 blocks = [*above, failure + _others(report, same), *(indent(how_to_fix(fix), "  ") for fix in further)]
                 yield "\n" * bool(above) + "\n\n".join(blocks)
                 above = []
@@ -175,15 +178,17 @@ def _others(report: Report, same: list[Result]) -> str:
     return f"\n  - {repeated.describe(report, same, code)} {repeated.SEE_ALL}" if len(same) > 1 else ""
 
 
-def _failure(report: Report, result: Result, risk: str) -> str:
-    """Return a resource with its first finding, and its other findings below. `risk` is the headline of the control."""
+def _failure(report: Report, result: Result, risk: str, stated: str) -> str:
+    """Return a resource with its first finding, and its other findings below. `risk` is the headline of the control, and
+    `stated` the message above it."""
     distinct = list({(finding.message, finding.at): finding for finding in result.findings}.values())
     findings = distinct[:_MOST_FINDINGS]
     own_risk = headline(report, result)
+    previous = [stated, *(finding.message for finding in findings)]
     messages = [
-        (f"{text(shorten(finding.message, LONGEST))} " if not n or finding.message != findings[n - 1].message else "")
+        (f"{text(shorten(finding.message, LONGEST))} " if finding.message != before else "")
         + linked_location(report, finding.at, finding.object_id)
-        for n, finding in enumerate(findings)
+        for finding, before in zip(findings, previous, strict=False)
     ]
     remaining = len(distinct) - len(messages)
     resource = link(code(result.subject), result.page)
@@ -194,7 +199,7 @@ def _failure(report: Report, result: Result, risk: str) -> str:
     return "\n".join([*lines, *more_lines(remaining, "  - ", commas=False)])
 
 
-def _unread_entry(entry: Unread) -> str:
+def _unread_entry(entry: NotRead) -> str:
     return f"- {prose(unread.describe(entry))}. {prose(entry.instruction)}".rstrip()
 
 

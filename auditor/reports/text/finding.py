@@ -51,14 +51,21 @@ def section(report: Report, control: str) -> str:
 
 
 def findings(
-    report: Report, result: Result, shown_excerpts: ShownExcerpts, width: int, subjects: list[str], fields: bool = True
+    report: Report,
+    result: Result,
+    shown_excerpts: ShownExcerpts,
+    width: int,
+    subjects: list[str],
+    fields: bool = True,
+    stated: str = "",
 ) -> Iterator[Line]:
     """Yield the findings of a result. `subjects` are all resources that have them. A message is shown once for all
-    locations that follow it. `fields`: whether the reasons of an unknown result name the missing fields."""
+    locations that follow it. `fields`: whether the reasons of an unknown result name the missing fields.
+    `stated`: a message that the reader has just read."""
     for subject in subjects:
         yield unbroken(subject, 2, "bold")
     yield from description(result)
-    previous_messages: list[str] = []
+    previous_messages = [stated]
     for group in view.findings_by_location(result):
         messages = join_similar([one_line(finding.message) for finding in group])
         for message in messages if messages != previous_messages else []:

@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from rich.cells import cell_len
 from rich.text import Text
 
-from auditor.model.report import Report, Unread
+from auditor.model.report import NotRead, Report
 from auditor.reports.common import headings, priorities
 from auditor.reports.common.priorities import FIRST, Commands
 from auditor.reports.common.problem_parts import split_sentences
@@ -50,24 +50,25 @@ def closing(report: Report, width: int, commands: Commands) -> Iterator[Line]:
     yield from command("Next", priorities.find_next(report, list_problems(report), unread, commands), width)
 
 
-def numbered(problem: Problem, message: str) -> Line:
-    """Return a message after the number of its problem."""
-    number = f"{problem.number}. "
-    return Line(Text.assemble((number, "bold red" if problem.enforced else "bold"), (message, "bold")), 0, len(number))
+def numbered(problem: Problem, message: str, width: int) -> list[Line]:
+    """Return the rows of a message after the number of its problem."""
+    number = Text.assemble((f"{problem.number}. ", "bold red" if problem.enforced else "bold"))
+    first, *others = lay_out([Line(Text(message, "bold"), len(number))], width)
+    return as_printed([number + first[len(number) :], *others])
 
 
 def _describe_problem(report: Report, problem: Problem, width: int) -> Iterator[Line]:
     sentences = split_sentences(problem.message)
-    while sentences[1:] and height([numbered(problem, " ".join(sentences))], width) > _ROWS_OF_TEXT:
+    while sentences[1:] and numbered(problem, " ".join(sentences), width)[_ROWS_OF_TEXT:]:
         sentences.pop()
-    yield from _limit(numbered(problem, " ".join(sentences)), width)
+    yield from _limit(numbered(problem, " ".join(sentences), width), width)
     yield from snippet.locate(report, problem.finding, width, others=len(problem.other_places), is_short=True)
-    yield from _limit(Line(Text.assemble(("Fix: ", "bold green"), problem.short_fix), snippet.INDENT), width)
+    yield from _limit([Line(Text.assemble(("Fix: ", "bold green"), problem.short_fix), snippet.INDENT)], width)
 
 
-def _limit(line: Line, width: int) -> list[Line]:
+def _limit(text: list[Line], width: int) -> list[Line]:
     """Return the first rows of a text. A narrow terminal gets more rows for the same text."""
-    rows, most = list(lay_out([line], width)), -(-_ROWS_OF_TEXT * COLUMNS // width)
+    rows, most = list(lay_out(text, width)), -(-_ROWS_OF_TEXT * COLUMNS // width)
     if rows[most:]:
         last = rows[most - 1]
         while last.cell_len > width - len(_CUT):
@@ -77,7 +78,7 @@ def _limit(line: Line, width: int) -> list[Line]:
     return as_printed(rows[:most])
 
 
-def _summarize_unread(unread: Sequence[Unread], room: int) -> str:
+def _summarize_unread(unread: Sequence[NotRead], room: int) -> str:
     """Return as many entries as fit in one line, and the number of the others."""
     texts = [describe(entry) for entry in unread]
     for count in range(len(texts), 0, -1):

@@ -19,14 +19,14 @@ def lines(report: Report, problems: list[Problem], width: int, shown_excerpts: f
     """Yield all problems in the order of their numbers, each followed by an empty line."""
     listed = outline.outline(report, problems)
     for problem, edits in listed:
-        yield numbered(problem, problem.message)
+        yield from numbered(problem, problem.message, width)
         yield from snippet.locate(report, problem.finding, width, others=len(problem.other_places))
         for step, (edit, controls) in enumerate(edits, 1):
             yield from _fix(edit, f"Fix {step} of {len(edits)}: " if edits[1:] else "Fix: ")
             yield from [Line(Text(one_line(problem.effect), "green"), INDENT)] if problem.effect and step == 1 else []
             for groups in controls.values():
                 yield EMPTY
-                yield from _control(report, edit, groups, width, shown_excerpts)
+                yield from _control(report, edit, groups, width, shown_excerpts, problem.message)
             yield from [EMPTY] if step < len(edits) else []
         yield from (Line(Text(f"{outline.describe_size(problem)} · {problem.id}", "dim"), 2, 2), EMPTY)
     if omitted := len(problems) - len(listed):
@@ -56,8 +56,10 @@ def _control(
     groups: list[list[Result]],
     width: int,
     shown_excerpts: finding.ShownExcerpts,
+    stated: str = "",
 ) -> Iterator[Line]:
-    """Yield the findings of one control. Resources with equal findings are listed together."""
+    """Yield the findings of one control. Resources with equal findings are listed together. `stated`: the message
+    above them, which is not repeated."""
     first = groups[0][0]
     yield heading(report, [same[0] for same in groups], 2)
     title = shared.headline(report, first)
@@ -69,7 +71,10 @@ def _control(
         if (own := shared.headline(report, alike[0])) != title:
             yield Line(Text(f"{own}:"), 2, 2)
             title = own
-        yield from finding.findings(report, alike[0], shown_excerpts, width, [one_line(r.subject) for r in alike])
+        subjects, is_first = [one_line(each.subject) for each in alike], alike[0].key == edit.result.key
+        yield from finding.findings(
+            report, alike[0], shown_excerpts, width, subjects, stated=stated if is_first else ""
+        )
         yield from repeats(report, equal[0])
         for each in alike:
             yield from finding.fix(outline.take_further_fixes(report, edit, each, seen))

@@ -16,7 +16,7 @@ from auditor.words import and_more, plural
 
 _MOST_ROWS = 5
 _INDENT = 2
-_LEAST_ROOM = 12
+_LEAST_ROOM = 16
 """Columns for names. With less room, the titles are abbreviated."""
 
 

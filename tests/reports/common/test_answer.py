@@ -53,7 +53,7 @@ def test_automatic_updates_are_an_exception(basis: Any, is_named: bool) -> None:
         f"A change to production needs 2 people{exception}",
     )
     assert state_number(report).startswith(found.headline)
-    assert ("pay: 2 people, except for the updates of renovate[bot]" in text.render(report)) == is_named
+    assert ("2 people, except for the updates of renovate[bot]" in text.render(report)) == is_named
 
 
 def step(kind: Any, *names: str) -> PathStep:
@@ -101,9 +101,12 @@ def test_one_verdict_and_one_total(fail_on: str, exit_code: int, verdict: str) -
     found = pages(minimal.make(results, controls=controls, waivers=[], fail_on=fail_on, exit_code=exit_code))
     document = json.loads(found["json"])
     assert (document["summary"]["fail"], document["exit_code"]) == (7, exit_code)
-    for form in ("terminal", "text", "html", "markdown", "sarif", "junit", "github", "xlsx"):
+    assert f"Problems: 1 · exit code {exit_code}" in found["terminal"]
+    for form in ("text", "html", "markdown", "sarif", "junit", "github", "xlsx"):
         page = " ".join(re.sub(r"<[^>]*>" if form in ("html", "xlsx") else "`", " ", found[form]).split())
-        assert re.search(rf"(?i)(?:^|auditor\W+(?:my-org: )?|[\"✕✓] ?|Verdict |::){verdict}\b", page), form
+        assert re.search(
+            rf"(?i)(?:^|auditor\W+(?:my-org: )?|[\"✕✓] ?|Verdict |::|[a-z] (?=[A-Z]+: )){verdict}\b", page
+        ), form
         assert re.search(r"\b7 (?:failed|findings)|Failed 7\b", page), form
         assert ("The findings do not fail the run" in page) == (exit_code == 0), form
 

@@ -11,7 +11,7 @@ from auditor.model.facts.services import ProvenFix
 from auditor.model.place import At
 from auditor.model.report import KnownLine, Report, Result
 from auditor.reports import json as json_format
-from auditor.reports.common.priorities import also_critical, rank
+from auditor.reports.common.priorities import rank
 from auditor.reports.common.problems import list_problems
 from tests import auditing
 from tests.discovery.trees import tree
@@ -78,8 +78,6 @@ def test_severity_decides_and_then_the_tier() -> None:
     )
     assert [entry.tier for entry in entries] == ["outsider", "one_person", "prerequisite", "hygiene", "credential"]
     assert [entry.number for entry in entries] == [1, 2, 3, 4, 5]
-    assert also_critical(entries) == []
-    assert [entry.result.control for entry in also_critical(entries[::-1])] == [GATED, OUTSIDERS]
 
 
 def test_a_critical_custom_control_comes_before_less_severe_prerequisites() -> None:
@@ -114,7 +112,7 @@ def test_one_of_two_proven_fixes_does_not_resolve_it() -> None:
         ProvenFix(control=BYPASS, text="Remove the bypass.", least=2, most=2, at=people.RULE),
     ]
     first, second = rank(with_service(bypass, fixes=fixes))
-    assert (second.results, second.effect) == ([bypass], "With fix 1, a change needs 2 people.")
+    assert (second.results, second.effect) == ([bypass], "With the fix of problem 1, a change needs 2 people.")
     assert (first.fix, first.finding.at) == ("Remove the key.", fixes[0].at)
 
 

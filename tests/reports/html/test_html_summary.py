@@ -92,7 +92,7 @@ def test_fix_has_line_key_and_text_to_paste(lines: int, is_folded: bool) -> None
         "key <code>spec.rules[3].match</code>",
         "Add this.",
         "key: &lt;value&gt;",
-        ">1 finding, ",
+        " 1 finding, ",
     ):
         assert text in top
     assert ("<summary>Text to paste" in top) == is_folded
@@ -107,13 +107,14 @@ def test_first_problem_is_open_and_has_its_message_and_the_command_to_waive_it()
         assert text in first
 
 
-def test_problem_of_a_guessed_job_follows_the_three_worst_certain_ones() -> None:
+def test_problem_of_a_guessed_job_follows_the_certain_ones() -> None:
     guessed = minimal.result("duties.gate_quorum", "fail", findings=[minimal.finding()], assumed_jobs=("a/b#main/x",))
     certain = [minimal.result(f"team.rule_{n}", "fail", findings=[minimal.finding(line=n)]) for n in range(1, 5)]
     controls = {result.control: minimal.control(result.control, severity="medium") for result in certain}
     controls[guessed.control] = minimal.control(guessed.control, severity="critical")
     problems = fixes.arrange(minimal.make([guessed, *certain], controls=controls))
-    assert ([problem.number for problem in problems.shown], problems.first) == ([2, 3, 4, 1, 5], {2, 3, 4})
+    assert ([problem.number for problem in problems.shown], problems.first) == ([1, 2, 3, 4, 5], {1, 2, 3})
+    assert problems.shown[-1].is_guess
 
 
 def test_readiness_is_not_called_not_applicable_below_the_table() -> None:
@@ -129,7 +130,7 @@ def test_readiness_is_not_called_not_applicable_below_the_table() -> None:
 def test_fixes_that_complete_an_effect_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fixes, "MOST_FIXES", 2)
     listed = {problem.number: problem.effect for problem in fixes.arrange(regenerate.demo()).shown}
-    named = {int(number) for effect in listed.values() for number in re.findall(r"fix (\d+)", effect)}
+    named = {int(number) for effect in listed.values() for number in re.findall(r"problem (\d+)", effect)}
     assert named - {1, 2}
     assert named <= set(listed)
 

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 import yaml
+from msgspec.structs import replace
 
 from auditor.model.report import Finding, Report
 from auditor.reports import junit
@@ -12,7 +13,7 @@ from auditor.reports.common import no_production, priorities, unverified
 from auditor.reports.common.answer import answer
 from tests import auditing
 from tests.helpers.workflows import MAIN, job, step, write
-from tests.reports.text.screens import flat, screen
+from tests.reports.text.screens import screen
 
 GATED, KEYS = "duties.production_gated", "credentials.workload_identity"
 PEOPLE, REQUESTS, CHECKS = "duties.two_people_at_least", "pipelines.pr_never_publishes", "pipelines.pr_validates"
@@ -26,57 +27,20 @@ def findings(report: Report, control: str) -> list[Finding]:
     return [finding for result in failed for finding in result.findings]
 
 
-@pytest.mark.parametrize(
-    "scope",
-    [
-        {},
-        {"hotfix_labels": ["urgent"]},
-        {"production": {"environments": ["production"]}},
-        {"production": {"jobs": ["main.yml/ship"]}},
-        {"production": {"excluded_jobs": ["docs.yml/site"]}},
-    ],
-)
-@pytest.mark.parametrize("is_production", [True, False])
-def test_the_printed_line_answers_a_question_in_an_existing_scope(tmp_path, scope, is_production):
-    write(tmp_path, {"ship": {**SHIP, "environment": "production"}, "go": UNREAD})
-    file = tmp_path / "auditor.yaml"
-    file.write_text(yaml.safe_dump({"scope": scope}))
-    page = screen(auditing.audit(tmp_path))
-    lines = re.findall(r"(?m)^ +((?:production|jobs|excluded_jobs): .*)$", page)
-    line = lines[0] if is_production else lines[1] if lines[1:] else lines[0].replace("jobs", "excluded_jobs")
-    document = yaml.safe_load(file.read_text())
-    parent = document
-    for key in re.search(r"under `([\w.]+)` in", flat(page))[1].split("."):
-        parent = parent[key]
-    before = {key: set(value) for key, value in parent.items()}
-    parent.update(yaml.safe_load(line))
-    file.write_text(yaml.safe_dump(document))
-
-    report = auditing.audit(tmp_path)
-
-    assert all(values <= set(parent[key]) for key, values in before.items())
-    assert not unverified.questions(report)
-    assert any(each.subject.endswith("/go") for each in unverified.deployments(report)) == is_production
-
-
 @pytest.mark.parametrize("choice", [0, 1])
-def test_the_second_answer_replaces_the_line_of_the_first(tmp_path, choice):
+def test_the_answer_names_the_list_of_an_existing_scope(tmp_path, choice):
     write(tmp_path, {"go": UNREAD, "run": UNREAD})
-    (tmp_path / "auditor.yaml").write_text("scope: {production: {jobs: [main.yml/go]}}")
-    lines = re.findall(r"(?s)scope: \{.*?\}\}", screen(auditing.audit(tmp_path)))
-    (tmp_path / "auditor.yaml").write_text(lines[choice])
+    production = {"jobs": ["main.yml/go"]}
+    (tmp_path / "auditor.yaml").write_text(yaml.safe_dump({"scope": {"production": production}}))
+    answers = " ".join(each.text for question in auditing.audit(tmp_path).questions for each in question.answers)
+    job, key, other = re.search(r'add `"(\S+)"` to the list `scope.production.(\w+)` .*? use `(\w+)`', answers).groups()
+    production.setdefault((key, other)[choice], []).append(job)
+    (tmp_path / "auditor.yaml").write_text(yaml.safe_dump({"scope": {"production": production}}))
 
     report = auditing.audit(tmp_path)
 
     assert not unverified.questions(report)
     assert len(unverified.deployments(report)) == 2 - choice
-
-
-def test_a_long_list_gets_only_the_new_entry(tmp_path):
-    write(tmp_path, {"go": UNREAD})
-    names = [f"a-long-name-of-a-workflow.yml/job-{number}" for number in range(12)]
-    (tmp_path / "auditor.yaml").write_text(yaml.safe_dump({"scope": {"production": {"excluded_jobs": names}}}))
-    assert "add this entry to `scope.production.jobs`" in flat(screen(auditing.audit(tmp_path)))
 
 
 def configure_kamal(root: Path, image: str) -> None:
@@ -148,7 +112,9 @@ def test_each_fix_for_a_pull_request_in_staging_works(tmp_path, advice, name, fi
 def test_only_a_staging_file_means_that_no_production_was_found(tmp_path):
     write(tmp_path, {"deploy": STAGING})
     report = auditing.audit(tmp_path)
-    assert "No production environment found." in screen(report)
+    assert "Not read: production (set scope.production)\n" in screen(report)
+    assert screen(replace(report, exit_code=4)).endswith("Next: auditor audit -v\n")
+    assert "No production environment found." in screen(report, verbose=True)
     (tmp_path / "auditor.yaml").write_text(no_production.example(report))
     assert findings(auditing.audit(tmp_path), GATED)
 
@@ -156,20 +122,6 @@ def test_only_a_staging_file_means_that_no_production_was_found(tmp_path):
 def test_documentation_needs_no_production(tmp_path):
     write(tmp_path, {"docs": STAGING})
     assert auditing.audit(tmp_path).no_production is None
-
-
-@pytest.mark.parametrize(
-    ("on", "expected"),
-    [
-        (MAIN, "A push to `main` deploys"),
-        ({"repository_dispatch": None, "workflow_dispatch": None}, "production on a dispatch"),
-        ({"schedule": [{"cron": "0 1 * * *"}], "release": None}, "production on a release or schedule"),
-        ("workflow_dispatch", "manually"),
-    ],
-)
-def test_the_only_deployment_is_shown_with_its_triggers(tmp_path, on, expected):
-    write(tmp_path, {"web": job(step("wrangler deploy"), environment="production")}, on)
-    assert expected in flat(screen(auditing.audit(tmp_path)))
 
 
 def test_a_host_is_no_name_for_an_environment(tmp_path):

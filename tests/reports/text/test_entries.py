@@ -1,4 +1,4 @@
-"""The first screen prints the entry of `services` that settles a guess, and shows the problems of entries."""
+"""The details print the entry of `services` that settles a guess. Errors in entries go to stderr."""
 
 import re
 
@@ -6,7 +6,7 @@ import pytest
 
 from tests import auditing
 from tests.helpers.workflows import job, step, write
-from tests.reports.text.screens import flat, screen
+from tests.reports.text.screens import flat, screen, warnings
 
 FLY = step("flyctl deploy", "FLY_API_TOKEN")
 
@@ -25,9 +25,8 @@ def test_the_printed_line_settles_a_guess(tmp_path, before, instruction, after):
     write(folder := tmp_path / "my shop", {"ship": job(FLY)})
     if before:
         (folder / "auditor.yaml").write_text(before)
-    page = screen(auditing.audit(folder))
-    assert f"Assumed: `main.yml/ship` deploys production. If so, {instruction}" in flat(page)
-    assert "changes production" not in page
+    page = screen(auditing.audit(folder), verbose=True)
+    assert re.search(f": `main.yml/ship` deploys production. .* If so, {instruction}", flat(page))
     (folder / "auditor.yaml").write_text(after.format(line=re.search(r"(?m)^ +(.*\{jobs: .*)$", page)[1]))
     report = auditing.audit(folder)
     assert [service.bases for service in report.services.values()] == [{"main.yml/ship": "declared"}]
@@ -38,16 +37,9 @@ def test_the_printed_line_settles_a_guess(tmp_path, before, instruction, after):
 def test_a_job_that_does_not_exist_is_shown_once_although_the_service_fails(tmp_path):
     write(folder := tmp_path / "shop", {"ship": job(step("flyctl deploy --app shop-prod", "PROD_TOKEN"))})
     (folder / "auditor.yaml").write_text("services:\n  shop: {jobs: [main.yml/shpi]}")
-    page = flat(screen(auditing.audit(folder)))
+    page = warnings(auditing.audit(folder))
     assert page.count("main.yml/shpi") == 1
-    assert re.search(r"Q\d: .*main\.yml/shpi.* auditor\.yaml:2", page)
-
-
-def test_a_guess_beside_the_file_of_a_platform_prints_one_entry(tmp_path):
-    write(folder := tmp_path / "shop", {"ship": job(step("flyctl deploy", "FLY_API_TOKEN"), environment="web")})
-    (folder / "vercel.json").write_text("{}")
-    page = screen(auditing.audit(folder))
-    assert (page.count("services: {"), "Vercel" in page) == (1, True)
+    assert page.startswith("auditor.yaml:2: ")
 
 
 def test_an_entry_with_events_still_lists_a_job_whose_events_run_the_same_steps(tmp_path):

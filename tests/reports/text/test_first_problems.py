@@ -1,86 +1,106 @@
-"""The first screen always has three certain problems, an error in auditor.yaml, and how to add a token."""
+"""Problems are ranked once, and each format shows the same first ones."""
 
 import re
 
 import pytest
-from msgspec.structs import replace
 
-from auditor.model.question import Question
-from auditor.reports.common.priorities import select_first
+from auditor.cli import run
+from auditor.reports import html, json, markdown, text
 from auditor.reports.common.problems import list_problems
 from tests import auditing
 from tests.helpers.workflows import job, step, write
 from tests.reports import minimal, people
-from tests.reports.text.screens import flat, screen
+from tests.reports.text.screens import flat, part, screen, warnings
 
 FLY = step("flyctl deploy", "FLY_API_TOKEN")
-UNREAD = {"uses": "other/shared/.github/workflows/java.yml@v1", "secrets": "inherit"}
 
 
-def list_shown(page):
-    """Return the numbers of the problems that have a location and a fix."""
-    entries = re.findall(r"(?m)^(\d+) [A-Z].*\n((?:(?: |\d+ │).*\n)+)", page)
-    return [int(number) for number, body in entries if "┌─ " in body and " = " in body]
+def make(*problems, services=None):
+    """Return a report with a problem for each tuple of control, severity and fields. Its message is the control."""
+    base = people.report(services or {})
+    controls = {name: minimal.control(name, severity) for name, severity, _ in problems}
+    results = []
+    for position, (name, _, own) in enumerate(problems):
+        fields = {"message": f"Wrong {name}.", "line": 10 * position + 2, "fix": f"Set {name}."} | own
+        jobs = fields.pop("assumed_jobs", None)
+        finding = minimal.finding(fields.pop("message"), "prod", fields.pop("line"), **fields)
+        result = minimal.result(name, "fail", f"my-org/app#job{position}", findings=[finding])
+        results.append(minimal.changed(result, assumed_jobs=jobs) if jobs else result)
+    services, containers = base.services, base.containers | {"my-org/app": "repository"}
+    return minimal.make(
+        base.results + results,
+        controls=base.controls | controls,
+        services=services,
+        containers=containers,
+        sources=base.sources,
+        waivers=[],
+    )
 
 
-def make(services, severities, guessed=()):
-    """Return a report with these services, one problem for each severity, and many long questions."""
-    base = people.report({f"my-org/app-{n}": people.service(*numbers) for n, numbers in enumerate(services)})
-    controls = {f"duties.c{n}": minimal.control(f"duties.c{n}", each) for n, each in enumerate(severities)}
-    results = list(base.results)
-    for n, name in enumerate(controls):
-        finding = minimal.finding(name, "prod", 10 * n + 2, fix=f"Set option {n}.")
-        result = minimal.result(name, "fail", f"my-org/app-0#job{n}", findings=[finding])
-        results.append(minimal.changed(result, assumed_jobs=["my-org/app-0#main/ship"]) if n in guessed else result)
-    questions = [
-        Question(id=f"{name}#other-system", state="open", text=f"{name}: {'word ' * 90}", services=[name])
-        for name in base.services
-    ]
-    return minimal.changed(base, results=results, controls=base.controls | controls, questions=questions)
+def list_controls(report):
+    return [each.result.control for each in list_problems(report)]
 
 
-@pytest.mark.parametrize("count", [1, 16])
-@pytest.mark.parametrize("numbers", [(1, 0), (1, 1), (2, 2)], ids=["unknown", "failed", "passed"])
-def test_questions_displace_none_of_the_first_three_problems(count, numbers):
-    page = screen(make([numbers] * count, ["critical", "high", "medium", "low"]), used_rows=12)
-    assert list_shown(page)[:3] == [1, 2, 3], page
-    assert len(page.splitlines()) <= 33
+def five_groups():
+    return make(
+        ("a.guess", "critical", {"assumed_jobs": ["my-org/app#main/ship"]}),
+        ("b.minor", "low", {}),
+        ("c.missing", "critical", {"missing": True}),
+        ("d.specific", "medium", {}),
+        services={"my-org/shop": people.service(1, 1)},
+    )
 
 
-def test_a_guess_only_fills_a_free_place():
-    page = screen(make([(1, 0)], ["critical", "high", "medium", "low"], guessed=[0]))
-    assert list_shown(page) == [2, 3, 4]
-    assert "Also critical: If `main/ship` deploys production" in page
-    assert list_shown(screen(make([(1, 0)], ["critical", "low"], guessed=[0]))) == [2, 1]
+def test_the_group_outranks_the_severity():
+    report = five_groups()
+    assert list_controls(report) == ["duties.two_people_at_least", "d.specific", "c.missing", "b.minor", "a.guess"]
+    assert [each.message.startswith("If ") for each in list_problems(report)] == [False] * 4 + [True]
 
 
-def test_a_file_that_two_services_share_takes_one_place():
-    report = make([(1, 0)] * 2, ["critical", "high", "medium"])
-    problems = list_problems(report)
-    twin = replace(problems[0], number=4, service="my-org/other")
-    assert [each.number for each in select_first([problems[0], twin, *problems[1:]])] == [1, 2, 3]
+def test_a_repeated_family_is_last_among_equally_severe_problems():
+    report = make(("a.one", "high", {}), ("a.two", "high", {}), ("b.one", "high", {}), ("c.one", "medium", {}))
+    assert list_controls(report) == ["a.one", "b.one", "a.two", "c.one"]
 
 
-def test_a_plan_is_never_shown_without_a_fix():
-    for used_rows in range(0, 24, 3):
-        page = screen(make([(1, 1)] * 16, []), used_rows=used_rows)
-        assert len(re.findall(r"needs \d fix", page)) == len(list_shown(page)) > 0, page
+@pytest.mark.parametrize("same", [{"line": 5}, {"message": "It is wrong."}])
+def test_a_repeated_line_or_message_is_last_in_its_group(same):
+    report = make(
+        ("a.one", "critical", same), ("b.one", "critical", same), ("c.one", "medium", {}), ("d.one", "low", {})
+    )
+    assert list_controls(report) == ["a.one", "c.one", "b.one", "d.one"]
 
 
-@pytest.mark.parametrize("settings", [{}, {"environment": "cloud"}], ids=["failed", "unknown"])
-def test_a_guessed_job_has_its_line_but_is_not_the_headline(tmp_path, settings):
-    write(tmp_path, {"ship": job(FLY, **settings)})
-    page = screen(auditing.audit(tmp_path))
-    headline = re.search(r"(?m)^[?✕✓] .*", page)[0]
-    assert headline == "? It is not certain which jobs deploy production."
-    assert "{jobs: [main.yml/ship]}" in page
-    assert len(list_shown(page)) == 3
+def test_all_formats_have_the_same_numbers_and_sentences(tmp_path, capfd):
+    report = five_groups()
+    (file := tmp_path / "r.json").write_text(json.render(report))
+    page = re.sub(r"</b><h3>", ". ", html.render(report))
+    for problem in list_problems(report)[:3]:
+        sentence = f"{problem.number}. {problem.message}"
+        assert sentence in flat(screen(report))
+        assert sentence in flat(text.render(report))
+        assert sentence in markdown.render(report).replace("**", "")
+        assert sentence.replace("`", "") in re.sub(r"</?code[^>]*>", "", page)
+        assert run(["explain", str(problem.number), "--report", str(file)]) == 0
+        assert re.match(
+            rf"Problem: {problem.number} of 5 .*\n   {re.escape(problem.message)}\n", capfd.readouterr().out
+        )
+    for document in (text.render(report), markdown.render(report), page):
+        assert "Problems: 5 · exit code 1" in document
+        assert "Services: 0 of 1 ready in my-org" in document
 
 
-def test_errors_in_the_configuration_displace_neither_the_token_nor_the_problems(tmp_path):
-    write(tmp_path, {"deploy": job(FLY, environment="production"), "ship": job(FLY), "go": UNREAD})
+def test_a_guess_begins_with_its_condition_after_the_certain_problems(tmp_path):
+    write(tmp_path, {"ship": job(FLY)})
+    problems = list_problems(auditing.audit(tmp_path))
+    conditions = [each.message.startswith("If `main.yml/ship` deploys production, ") for each in problems]
+    assert conditions == sorted(conditions)
+    assert set(conditions) == {False, True}
+
+
+def test_an_error_in_the_configuration_displaces_neither_the_token_nor_the_problems(tmp_path):
+    write(tmp_path, {"deploy": job(FLY, environment="production"), "ship": job(FLY)})
     (tmp_path / "auditor.yaml").write_text(f"services: {{{tmp_path.name}: {{jobs: [main.yml/depoy, main.yml/ship]}}}}")
-    page = screen(auditing.audit(tmp_path), used_rows=8)
-    assert "depoy" in page
-    assert "GITHUB_TOKEN" in flat(page)
-    assert len(list_shown(page)) >= 3, page
+    report = auditing.audit(tmp_path)
+    assert re.match(r"auditor\.yaml:1: .*depoy", warnings(report))
+    assert "GITHUB_TOKEN" in part(screen(report), "Not read")
+    assert screen(report).count("\n   Fix: ") == 3

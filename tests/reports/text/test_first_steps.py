@@ -27,14 +27,6 @@ def test_critical_controls_of_later_steps_are_shown() -> None:
     assert page.index("nobody approves") < page.index("a mutable tag")
 
 
-@pytest.mark.parametrize("words", [14, 40])
-def test_the_most_dangerous_message_is_complete(words: int) -> None:
-    message = "word " * words + "end."
-    page = summary(first_report(result("duties.production_gated", "fail", findings=[finding(message, "deploy")])))
-    assert message in " ".join(page.split())
-    assert ".github/workflows/deploy.yml:" in page
-
-
 def test_next_step_follows_the_first() -> None:
     """When the first step has no findings anymore, the second one is shown. The last one has nothing to summarize."""
     assert [first_report(*results).shown_step for results in ((), (FIRST, THIRD), (SECOND, THIRD), (THIRD,))] == [

@@ -3,7 +3,6 @@
 import pytest
 from rich.text import Text
 
-from auditor.reports.text import hints
 from auditor.reports.text.lines import Line, lay_out
 
 CODE = "`services: {my-org/pay: {jobs: [deploy.yml/deploy]}}`"
@@ -17,11 +16,3 @@ def test_code_in_an_instruction_stays_on_one_row(text, width):
     assert sum(row.count(CODE) for row in rows) == text.count(CODE)
     assert " ".join(row.strip() for row in rows) == text
     assert all(len(row) <= width or "`" in row for row in rows)
-
-
-def test_a_command_beside_a_title_stays_on_one_row():
-    command = "auditor explain my-org/a-service-with-a-long-name"
-
-    rows = lay_out(hints.beside(Line(Text("Fix first")), command, 30), 30)
-
-    assert [row.plain for row in rows] == ["Fix first", command]

@@ -1,42 +1,35 @@
-"""The first screen shows how to settle what the files leave open."""
+"""The first screen names what the files leave open, and the details show how to settle it."""
 
 import re
 
 from tests import auditing
 from tests.helpers.workflows import job, step, write
-from tests.reports.text.screens import flat, screen
+from tests.reports.text.screens import flat, part, screen
 
 
 def test_the_printed_line_answers_an_open_question(tmp_path):
     write(tmp_path, {"go": {"uses": "other/shared/.github/workflows/java.yml@v1", "secrets": "inherit"}})
-    page = screen(auditing.audit(tmp_path))
-    assert "Q1: Does `main.yml/go` change production?" in page
+    report = auditing.audit(tmp_path)
+    assert part(screen(report), "Services") == f"none found in {tmp_path.name}"
+    answers = " ".join(each.text for question in report.questions for each in question.answers)
     for key, is_production in (("services", True), ("scope", False)):
-        (tmp_path / "auditor.yaml").write_text(re.search(rf"(?m)^ +({key}: .*)$", page)[1])
-        report = auditing.audit(tmp_path)
-        assert "change production?" not in screen(report)
-        assert bool(report.services) == is_production
+        (tmp_path / "auditor.yaml").write_text(re.search(rf"`({key}: .*?)`", answers)[1])
+        assert bool(auditing.audit(tmp_path).services) == is_production
 
 
-def test_an_unread_environment_shows_what_it_needs(tmp_path):
+def test_an_unread_environment_needs_a_token(tmp_path):
     write(tmp_path, {"deploy": job(step("flyctl deploy"), environment="production")})
-    page = screen(auditing.audit(tmp_path))
-    assert len(page.splitlines()) <= 33
-    assert "? A push to `main` deploys to production (main.yml:" in page
-    assert "Which branches can use the environment `production`, and who approves?" in page
-    assert not re.search("Fix first|or more people", page)
+    assert part(screen(auditing.audit(tmp_path)), "Not read").startswith("GitHub settings (set GITHUB_TOKEN)")
+
+
+def test_an_empty_folder_proposes_a_cluster(tmp_path):
+    assert screen(auditing.audit(tmp_path)) == (
+        "Services: none found in this folder\n\nProblems: none · exit code 4\n\n"
+        "Not read: repositories (run in a checkout), a cluster (--context)\nNext: auditor audit --context NAME\n"
+    )
 
 
 def test_workflows_that_the_sources_omit_are_not_called_unsupported(tmp_path):
     write(tmp_path, {"deploy": job(step("flyctl deploy"))})
     (tmp_path / "auditor.yaml").write_text("sources: {repository: {path: .}}")
-    assert "GitHub Actions (add `github_actions` to `sources`" in flat(screen(auditing.audit(tmp_path)))
-
-
-def test_the_reviewed_process_needs_no_required_reviewers(tmp_path):
-    write(tmp_path, {"deploy": job(step("flyctl deploy"), environment="production")})
-    (tmp_path / "auditor.yaml").write_text("process: reviewed")
-    opening = screen(auditing.audit(tmp_path)).partition("To read them")[0]
-    assert "Does `main` need a review that no one can skip?" in opening
-    assert "approv" not in opening
-    assert "required reviewers" not in opening
+    assert "GitHub Actions (add `github_actions` to `sources`" in flat(screen(auditing.audit(tmp_path), verbose=True))

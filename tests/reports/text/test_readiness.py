@@ -54,42 +54,52 @@ def explain(tmp_path, monkeypatch, capfd):
 @pytest.mark.parametrize("render", [screen, text.render])
 def test_the_table_shows_who_is_ready_and_what_the_others_lack(render):
     assert (
-        "  1 of 2 services is ready for production: orders.\n\n"
+        "Services: 1 of 2 ready in my-org\n"
         "          2 people  signatures  digests  migrations  rollouts  SBOM\n"
-        "  pay     ✓         ?           ✕        ✓           ✓         ✓\n"
-        "  orders  ✓         ✓           ✓        ✓           ✓         ✓     ready\n"
-        "  ✓ met  ✕ not met  ? evidence missing  "
+        "  pay        ✓          ?          ✕         ✓          ✓       ✓\n"
+        "  orders     ✓          ✓          ✓         ✓          ✓       ✓\n"
+        "  ✓ met (2 assumptions)  ✕ not met  ! partly met  ? unknown  – does not apply\n"
     ) in render(two())
-    assert "Safe releases" not in render(two())
 
 
-def test_totals_count_all_rows_and_the_complete_report_lists_them():
-    report = report_of(*(row(f"a/s{n}", digests=FAILED) if n < 20 else row(f"a/s{n}") for n in range(30)))
-    assert "and 25 more (all: -v) total ✕ 0 0 20 0 0 0 total ✓ 30 30 10 30 30 30" in flat(screen(report))
+def test_equal_rows_merge_and_the_complete_report_lists_all():
+    lacks = [*({family: FAILED} for family in COLUMNS), {}]
+    report = report_of(*(row(f"a/s{n}", **lacks[n // 5]) for n in range(30)))
+    assert re.findall(r"s\d+ \+\d alike|and \d+ more", screen(report)) == [
+        *(f"s{n} +4 alike" for n in (0, 5, 10, 15)),
+        "and 10 more",
+    ]
     assert len(re.findall(r"\n  s\d+ +✓", screen(report, verbose=True))) == 30
 
 
-@pytest.mark.parametrize("width", [30, 40, 67, 68, 80])
+@pytest.mark.parametrize("width", [40, 76, 77, 80])
 @pytest.mark.parametrize("name", ["pay", "支払い", "payment-" * 5])
 def test_each_mark_is_below_its_title(width, name):
     out = io.StringIO()
     text.show(report_of(*(row(f"a/{name}{n}", digests=FAILED) for n in range(12))), Console(file=out, width=width))
     lines = out.getvalue().splitlines()
-    head, first = (next(line for line in lines if part in line) for part in ("SBOM", "✕"))
-    assert cell_len(first.partition("✕")[0]) == head.index("dig")
-    assert max(cell_len(line) for line in lines if "auditor explain" not in line) <= width  # commands are not wrapped
+    head, first = (next(line for line in lines if part in line) for part in (" mig", "✕"))
+    assert cell_len(first.partition("✕")[0]) == head.index("dig") + (3 if "digests" in head else 1)
+    assert (
+        max(cell_len(line) for line in lines if not line.startswith(("Next:", "   a/"))) <= width
+    )  # commands are not wrapped
 
 
-def test_one_repository_has_a_line_that_names_what_was_not_read():
-    report = report_of(row("my-org/app", signatures=UNREAD, digests=changed(PASSED, assumed=True)))
-    assert "Safe releases ? signatures ✓ digests (assumed job) ✓ migrations" in flat(screen(report))
-    assert "? signatures: No policy was read." in screen(report)
-    assert "auditor explain signatures" in screen(report, used_rows=45)
+def test_only_services_have_rows_and_what_is_not_evaluated_is_unknown():
+    other = ReadinessCell(mark="not_evaluated", reason="Deployed by Vercel.")
+    report = report_of(row("my-org/site", **dict.fromkeys(COLUMNS, other)), row("prod", "cluster", digests=FAILED))
+    assert "SBOM site ✓ ? ? ? ? ? ✓ met" in flat(screen(report))
+    assert "prod (cluster)" in screen(report, verbose=True)
 
 
-def test_the_table_names_assumed_jobs():
+def test_the_legend_counts_an_assumed_job_behind_a_mark():
     report = report_of(row("a/pay", digests=changed(PASSED, assumed=True)), row("a/orders"))
-    assert "assumed to deploy production: pay." in screen(report)
+    assert "✓ met (3 assumptions)" in screen(report)
+
+
+def test_if_all_is_ready_and_read_the_next_step_is_the_workflow():
+    page = screen(report_of(row("my-org/orders")))
+    assert page.endswith("Problems: none · exit code 0\n\nNot read: nothing\nNext: auditor init --github-workflow\n")
 
 
 @pytest.mark.parametrize(("cell", "status"), [(UNREAD, "? unknown"), (PASSED, "✓ passed")])

@@ -18,14 +18,14 @@ from auditor.model.gap import Gap
 from auditor.model.report import Reason, Report
 from auditor.reports import text
 from auditor.reports.common import shared
+from auditor.reports.common.priorities import Commands
 from auditor.reports.common.question_list import list_entries
 from auditor.reports.common.words import one_line, split_code
 from auditor.reports.text import lines
-from auditor.reports.text.summary import command_for
+from auditor.reports.text.finding import command_for
 from tests import auditing
 from tests.helpers.source_lines import quote_folder, quote_invented
 from tests.reports import minimal, sample
-from tests.reports.text.screens import screen
 
 GOLDEN = Path(__file__).with_name("sample.txt")
 DEMO = Path(__file__).parents[3] / "reports/demo/report.json"
@@ -76,7 +76,9 @@ def pasted(report: Report) -> tuple[str, ...]:
     ]
     subjects = [one_line(result.subject) for result in report.results]
     return tuple(
-        filter(None, [*code, *places, *subjects, *(command_for(result, text.EXPLAIN) for result in report.results)])
+        filter(
+            None, [*code, *places, *subjects, *(command_for(result, Commands().explain) for result in report.results)]
+        )
     )
 
 
@@ -177,7 +179,7 @@ def test_calls_of_one_workflow_are_one_problem() -> None:
     report = minimal.make(results)
     with quote_invented(report):
         page = shown(report, 100, verbose=True)
-    assert [page.count(part) for part in ("\nProblem ", "line 11 of prod", "pushes api", "pushes web")] == [1] * 4
+    assert [page.count(part) for part in ("\n1. ", "line 11 of prod", "pushes api", "pushes web")] == [1] * 4
 
 
 def test_fixes_are_shown_with_their_findings() -> None:
@@ -280,24 +282,15 @@ def test_passed_in_manifest_and_cluster() -> None:
 
 
 def test_summary_of_the_example_organization() -> None:
-    """It fits on one screen, with a sentence for each service, the plans, the totals and the next command."""
+    """It fits on one screen, with a row for each service, and three problems."""
     report = json_format.decode(DEMO.read_bytes())
     with quote_folder(auditing.FIXTURES / "demo"):
         page = shown(report, 80)
-    assert len(rows := page.splitlines()) <= 40
+    assert len(page.splitlines()) <= 33
     assert all(f" {name.partition('/')[2]}  " in page for name in report.services)
-    assert all(part in page for part in ("mail needs 1 fix", "auditor explain shop", "^^^", "2 people  signatures"))
-    assert not any(word in page for word in ("SELF", "removable", "or more people", "With fix"))
-    assert rows[-2].endswith(" · exit code 1")
-    assert rows[-1].startswith("To do: auditor explain --edits  ")
-    assert rows[-1].endswith("  For an owner: auditor explain --settings")
-
-
-def test_a_critical_problem_comes_before_the_hint_for_an_owner() -> None:
-    """With `--demo`, the hint needs a row of its own."""
-    page = screen(json_format.decode(DEMO.read_bytes()), explain="auditor explain --demo")
-    assert len(page.splitlines()) <= 40
-    assert "Also critical:" in page
+    assert "\n  Containers: 3 reviewed · " in page.partition("\nProblems: ")[0]
+    assert "\n1. Anyone on GitHub can deploy `mail`, by " in page
+    assert page.endswith("\nNext: auditor explain 1\n")
 
 
 def test_controls_and_findings_are_counted_separately() -> None:

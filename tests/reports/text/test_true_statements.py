@@ -1,5 +1,7 @@
 """The first screen and the plan state only what is true, and each thing once."""
 
+import re
+
 import pytest
 
 from auditor.reports.common import services
@@ -31,24 +33,18 @@ def write(root, name="deploy", on="{push: {branches: [main]}}", setting="environ
     return root
 
 
-def test_a_tag_is_not_asked_for_a_review(tmp_path):
-    page = screen(auditing.audit(write(tmp_path, on="{push: {tags: ['v*']}}")))
-    assert "need a review" in page
-    assert "`v*`" not in page
-
-
-def test_a_long_file_name_shortens_neither_the_job_nor_the_source_line(tmp_path):
+def test_a_long_file_name_shortens_neither_the_location_nor_the_source_line(tmp_path):
     name = "build_and_deploy_to_production_today"
     command = "kubectl set image deploy/shop shop=ghcr.io/my-org/shop:latest"
     report = auditing.audit(write(tmp_path, name, on="workflow_dispatch", run=command))
     page = screen(report, (tmp_path / f".github/workflows/{name}.yml").read_text().splitlines(), 1)
-    assert f"`{name}.yml/deploy`" in page
+    assert f"/{name}.yml:" in page
     assert command in page
 
 
-def test_a_plan_has_an_exact_size_and_names_the_people(tmp_path):
+def test_a_plan_names_the_people(tmp_path):
     report = auditing.audit(write(tmp_path, setting="", run="flyctl deploy --app shop-prod"))
-    assert "needs 1 fix; questions remain" in flat(screen(report))
+    assert re.search(r"1\. Any writer can deploy `\w+` alone, by ", flat(screen(report)))
     plan = describe_plan(report, services.rows(report)[0], "explain")
     assert any(line.text.plain.startswith("Who: any writer alone") for line in plan)
 
