@@ -36,13 +36,13 @@ EXAMPLES = {
     "auditor explain 1": "Show the first problem and its fix.",
     "auditor check --base main": "Show what your branch makes worse.",
 }
-EPILOG = """\b
-The report answers two questions, with the file or setting behind each answer:
+INTRODUCTION = """\
+auditor answers two questions, with the file or setting behind each answer:
   Is each service ready for production?
   Who can change each service?
 
-For the options and exit codes of a command, run `auditor COMMAND --help`.
 """
+EPILOG = "For the options and exit codes of a command, run `auditor COMMAND --help`."
 
 
 class _Lazy(click.Group):
@@ -66,6 +66,11 @@ class _Lazy(click.Group):
             hint = did_you_mean(args[0], COMMANDS)
             ctx.fail(f"There is no command `{args[0]}`." + (f" {hint}" if hint else ""))
         return super().resolve_command(ctx, args)
+
+    def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
+        """Write the purpose of the program before its usage."""
+        formatter.write(INTRODUCTION)
+        super().format_help(ctx, formatter)
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write the examples and the commands before the options, without importing a command."""

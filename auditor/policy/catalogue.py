@@ -17,11 +17,11 @@ from auditor.readers.text.decode import did_you_mean
 from auditor.words import join_quoted
 
 _USES = {
-    "population": ("determines the resources", "Facts that select the resources"),
-    "requires": ("read from the resource", "Facts about each resource"),
-    "finds": ("expected in the resource", "Facts searched for in each resource"),
-    "consults": ("looked up elsewhere", "Other facts that are read"),
-    "seeks": ("expected elsewhere", "Other facts that are searched for"),
+    "population": ("determines the resources", "Resources"),
+    "requires": ("read from the resource", "Reads"),
+    "finds": ("expected in the resource", "Searches"),
+    "consults": ("looked up elsewhere", "Reads elsewhere"),
+    "seeks": ("expected elsewhere", "Searches elsewhere"),
 }
 """Key of `Control.fact_types` -> how the control uses these facts, in a terminal and in the catalog."""
 ASPECTS: dict[Aspect, str] = {
@@ -31,6 +31,15 @@ ASPECTS: dict[Aspect, str] = {
 }
 SHOWN_TRAPS = 15
 _ONLY_FOR = "This control applies only to services with the process {}."
+_LEGEND = """\
+## Read a section
+
+Each section ends with the sources of its control, whether it runs once per repository, cluster or organization, and its
+facts. "Resources" lists the facts that select the resources. The other lists have the facts that the control reads or
+searches for, in each resource or elsewhere.
+
+The compliance mapping refers to these editions: {editions}.
+"""
 
 
 def choose(controls: Mapping[str, Control], family: str | None, framework: str | None) -> list[Control]:
@@ -148,6 +157,11 @@ def _framework(key: str) -> str:
     return f"{framework.short} {framework.edition}" if framework else key
 
 
+def _short_name(key: str) -> str:
+    framework = frameworks().get(key)
+    return framework.short if framework else key
+
+
 def _columns(rows: list[tuple[str, str]]) -> list[str]:
     size = max(len(name) for name, _ in rows)
     return [f"  {name:<{size}}  {text}" for name, text in rows]
@@ -221,6 +235,7 @@ def docs(controls: Mapping[str, Control], vocabulary: str) -> str:
         "",
         vocabulary.strip(),
         "",
+        _LEGEND.format(editions="; ".join(map(_framework, frameworks()))),
     ]
     for family, members in group_by(chosen, lambda control: control.family).items():
         lines += [f"## {family}: {FAMILIES.get(family, family)}", "", markdown(members, None)]
@@ -251,14 +266,14 @@ def _section(control: Control) -> list[str]:
     needed = " or ".join(dict.fromkeys(control.sources))
     sources = f"Source: {needed}" if needed else "No source is needed"
     per = "repository or cluster" if control.per == "either" else control.per
-    rows = [f"{sources}. The control runs once for each {per}", *facts]
+    rows = [f"{sources}. Per {per}", *facts]
     rows += [
         f"Parameter `{name}` (default {json_module.dumps(parameter.default)}): {parameter.description}".rstrip(" :")
         for name, parameter in control.parameters.items()
     ]
     if control.frameworks:
         clauses_by_framework = [
-            f"{_framework(key)}: {', '.join(clauses)}" for key, clauses in normalize(control.frameworks).items()
+            f"{_short_name(key)}: {', '.join(clauses)}" for key, clauses in normalize(control.frameworks).items()
         ]
         rows.append(f"Compliance mapping: {'; '.join(clauses_by_framework)}")
     since = f", since {control.added_in}" if control.added_in else ""

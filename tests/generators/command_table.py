@@ -1,5 +1,7 @@
 """Generate docs/reference/commands.md from the help of each command."""
 
+import copy
+from collections import Counter
 from collections.abc import Iterator
 
 import click
@@ -13,18 +15,60 @@ This page contains the output of `auditor COMMAND --help` for every command. It 
 You can also set every option as an environment variable, for example `AUDITOR_FAIL_ON=critical`. For shell
 completion, add the output of `_AUDITOR_COMPLETE=bash_source auditor` to your profile. For other shells, use `zsh_source`
 or `fish_source`.
+
+## Common options
+
+Each command has `--help`. It accepts the following options if its section names them.
 """
+WIDTH = 88
+MIN_COMMANDS = 3
+"""An option is common if this many commands have it with the same help."""
+
+type HelpRow = tuple[str, str]
 
 
 def page() -> str:
-    """Return the page, with one section for each command."""
-    return "\n".join([START, *_sections(cli, "auditor", None)])
+    """Return the page: the common options, and one section for each command."""
+    contexts = list(_list_contexts(cli, "auditor", None))
+    common = _find_common(contexts)
+    formatter = click.HelpFormatter(width=WIDTH)
+    formatter.write_dl(sorted(common.values()))
+    sections = [_render_section(context, common) for context in contexts]
+    return "\n".join([START, f"```\n{formatter.getvalue()}```\n", *sections])
 
 
-def _sections(command: click.Command, name: str, parent: click.Context | None) -> Iterator[str]:
-    context = click.Context(command, parent, name, terminal_width=88, **command.context_settings)
-    level = "###" if parent and parent.parent else "##"
-    yield f"{level} `{context.command_path}`\n\n```\n{command.get_help(context)}\n```\n"
+def _list_contexts(command: click.Command, name: str, parent: click.Context | None) -> Iterator[click.Context]:
+    context = click.Context(command, parent, name, terminal_width=WIDTH, **command.context_settings)
+    yield context
     if isinstance(command, click.Group):
         for child in command.list_commands(context):
-            yield from _sections(command.get_command(context, child), child, context)
+            yield from _list_contexts(command.get_command(context, child), child, context)
+
+
+def _list_options(context: click.Context) -> dict[str, HelpRow]:
+    """Return the help of each visible option of a command, by its long name."""
+    options = [parameter for parameter in context.command.params if isinstance(parameter, click.Option)]
+    return {option.opts[-1]: row for option in options if (row := option.get_help_record(context))}
+
+
+def _find_common(contexts: list[click.Context]) -> dict[str, HelpRow]:
+    """Return the common options. If a name has several meanings, only the most frequent one is common."""
+    counts = Counter(option for context in contexts for option in _list_options(context).items())
+    common: dict[str, HelpRow] = {}
+    for (name, row), count in counts.most_common():
+        if count >= MIN_COMMANDS:
+            common.setdefault(name, row)
+    return common
+
+
+def _render_section(context: click.Context, common: dict[str, HelpRow]) -> str:
+    """Return the help of a command without its common options, followed by their names."""
+    names = [name for name, row in _list_options(context).items() if common.get(name) == row]
+    shortened = copy.copy(context.command)
+    shortened.params = [parameter for parameter in shortened.params if parameter.opts[-1] not in names]
+    shortened.add_help_option = False
+    level = "###" if context.parent and context.parent.parent else "##"
+    section = f"{level} `{context.command_path}`\n\n```\n{shortened.get_help(context)}\n```\n"
+    if names:
+        section += f"\n[Common options](#common-options): {', '.join(f'`{name}`' for name in names)}\n"
+    return section

@@ -13,7 +13,7 @@ import pytest
 from auditor import __version__, config
 from auditor.cli import COMMANDS, run
 from tests.auditing import ROOT, library
-from tests.generators import key_table
+from tests.generators import command_table, key_table
 from tests.helpers import sources
 
 PAGES = set((ROOT / "docs").rglob("*.md"))
@@ -73,10 +73,10 @@ def test_links_of_earlier_releases_still_work():
     assert [link for link in PRINTED if is_broken(link, ROOT / "README.md")] == []
 
 
-def test_help_begins_with_examples_and_the_commands_of_the_tutorial(capsys):
+def test_help_has_examples_and_the_commands_of_the_tutorial(capsys):
     assert run(["--help"]) == 0
     sections = dict(re.findall(r"(?m)^(\w.*):\n((?:  .*\n)+)", capsys.readouterr().out))
-    assert list(sections) == ["Examples", "Commands of the tutorial", "Other commands", "Options"]
+    assert list(sections)[1:] == ["Examples", "Commands of the tutorial", "Other commands", "Options"]
     tutorial = re.findall(r"(?m)^\$ auditor (\w+)", (ROOT / "docs/tutorial.md").read_text(encoding="utf-8"))
     assert set(re.findall(r"(?m)^  (\w+)", sections["Commands of the tutorial"])) == set(tutorial)
     assert set(re.findall(r"\w+", sections["Other commands"])) >= set(COMMANDS) - set(tutorial)
@@ -88,11 +88,20 @@ def test_the_help_of_a_command_has_its_exit_codes(capsys, command):
     assert re.findall(r"(?m)^ +(\d)  \w", capsys.readouterr().out) == ["0", "1", "2", "3", "4"]
 
 
-def test_help_names_both_questions_of_the_readme(capsys):
+def test_help_begins_with_both_questions_of_the_readme(capsys):
     questions = re.findall(r"(?m)^- \*\*(.+\?)\*\*", (ROOT / "README.md").read_text(encoding="utf-8"))
     assert run(["--help"]) == 0
     assert len(questions) == 2
-    assert re.findall(r"(?m)^ +(.+\?)$", capsys.readouterr().out) == questions
+    assert [line.strip() for line in capsys.readouterr().out.splitlines()[1:3]] == questions
+
+
+def test_the_reference_describes_a_common_option_once():
+    page = command_table.page()
+    assert page.count("Print only errors on stderr.") == page.count("Use no servers and no cached responses.") == 1
+    sections = dict(re.findall(r"(?ms)^## `auditor (\w+)`$(.*?)(?=^#|\Z)", page))
+    assert "`--offline`" in sections["audit"]
+    assert "--offline" not in sections["verify"]
+    assert "--starting-point  " in sections["audit"]
 
 
 def test_the_page_on_the_release_flow_names_existing_controls():
