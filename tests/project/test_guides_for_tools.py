@@ -71,7 +71,7 @@ def test_the_first_custom_policy_gives_the_output_of_the_guide(tmp_path):
     finding, mistake = blocks(page, "text")[:2]
     evaluated = shell(blocks(page, "sh")[0], tmp_path)
     assert evaluated.returncode == 1, evaluated.stderr
-    assert finding in evaluated.stdout
+    assert finding.strip() in evaluated.stdout
     checked = shell("auditor policy check", tmp_path)
     assert (checked.returncode, checked.stdout) == (0, mistake.splitlines(keepends=True)[1])
     policy.write_text(policy.read_text().replace("(image.reference", "(image.referense"))

@@ -115,7 +115,7 @@ def test_the_steps_for_upgrading_have_at_most_15_lines():
     changelog = (ROOT / "CHANGELOG.md").read_text(encoding="utf-8")
     assert f"\n## {__version__}\n" in changelog
     sections = re.findall(r"(?ms)^### Upgrading\n(.*?)(?=^#|\Z)", changelog)
-    assert "auditor baseline --upgrade" in sections[-1]
+    assert "auditor upgrade" in sections[0]
     for lines in (section.strip().splitlines() for section in sections):
         assert len(lines) <= 15
         assert max(map(len, lines)) <= 120
