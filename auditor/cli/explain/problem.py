@@ -56,10 +56,10 @@ def _describe_details(
 
 def _list_commands(report: Report, problem: Problem, width: int, *, is_whole: bool) -> Iterator[Line]:
     """Yield the last two parts. Their commands contain the ID of the problem, because numbers change."""
-    audit = terminal.audit_command()
-    folder, _, options = audit.partition("auditor audit")
-    waived = f" {format_options(report.saved_as)}" if report.saved_as else options
-    yield from lines.command("Accept", f"{folder}auditor waive {problem.id}{waived} {TERMS}", width)
+    options = terminal.explain_command().removeprefix("auditor explain").replace(" --demo", "")
+    # Only the waiver can use a saved audit. The baseline needs a new one.
+    waived, options = (f" {format_options(report.saved_as)}", "") if report.saved_as else (options, options)
+    yield from lines.command("Accept", f"auditor waive {problem.id}{waived} {TERMS}", width)
     if is_whole:
-        yield from lines.command("Or", f"{folder}auditor baseline --problem {problem.id}{options}", width)
-    yield from lines.command("Next", audit or "auditor audit", width)
+        yield from lines.command("Or", f"auditor baseline --problem {problem.id}{options}", width)
+    yield from lines.command("Next", terminal.audit_command() or "auditor audit", width)

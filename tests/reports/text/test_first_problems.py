@@ -5,6 +5,7 @@ import re
 import pytest
 
 from auditor.cli import run
+from auditor.policy.verdict import prerequisites
 from auditor.reports import html, json, markdown, text
 from auditor.reports.common.problems import list_problems
 from tests import auditing
@@ -26,14 +27,15 @@ def make(*problems, services=None):
         finding = minimal.finding(fields.pop("message"), "prod", fields.pop("line"), **fields)
         result = minimal.result(name, "fail", f"my-org/app#job{position}", findings=[finding])
         results.append(minimal.changed(result, assumed_jobs=jobs) if jobs else result)
-    services, containers = base.services, base.containers | {"my-org/app": "repository"}
+    results, controls = base.results + results, base.controls | controls
     return minimal.make(
-        base.results + results,
-        controls=base.controls | controls,
-        services=services,
-        containers=containers,
+        results,
+        controls=controls,
+        services=base.services,
+        containers=base.containers | {"my-org/app": "repository"},
         sources=base.sources,
         waivers=[],
+        prerequisites=prerequisites(results, controls),
     )
 
 
