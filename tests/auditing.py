@@ -19,7 +19,7 @@ from auditor.model import Evidence, Report
 from auditor.model.gap import contains_kind
 from auditor.model.report import Result
 from auditor.policy import library as policies
-from auditor.policy.discarded.other_namespaces import controls_of_production
+from auditor.policy.discarded.unknown_results import controls_of_production
 from auditor.policy.engine import Policies, open_engine
 from auditor.policy.evaluation import LoadedPolicies
 from auditor.policy.library import Library

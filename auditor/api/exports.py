@@ -32,7 +32,7 @@ from auditor.runs.assessment import responses
 from auditor.runs.assessment.pseudonyms import ORIGINALS, list_original_records, replace_names
 from auditor.runs.assessment.wording import REGISTER_OMITTED
 from auditor.runs.bundle import deriving, example_key, keyless, register, selection, timestamp, writing
-from auditor.runs.bundle.signing import public_key, sign_with_command, sign_with_key
+from auditor.runs.bundle.signing import Sign, public_key, sign_with_command, sign_with_key
 from auditor.runs.register import has_register, register_settings
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store.configuration import configuration_files
@@ -228,7 +228,7 @@ def _select_signature(signing: Signing, runtime: Runtime) -> Signature:
     return "example key" if runtime.demo else "none"
 
 
-def _create_signer(signing: Signing) -> writing.Sign | None:
+def _create_signer(signing: Signing) -> Sign | None:
     """Return the function that signs a manifest, or None. Raises UsageError and BundleError."""
     if sum(map(bool, (signing.private_key, signing.command, signing.keyless))) > 1:
         raise UsageError(

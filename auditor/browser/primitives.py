@@ -13,10 +13,11 @@ from auditor.readers.oci import trust
 from auditor.runs.bundle import keyless, pages, replay, signing
 from auditor.runs.bundle.archive import NotCheckedHere
 from auditor.runs.bundle.primitives import Primitives
+from auditor.runs.bundle.replay_differences import ReplayResult
 
 _NATIVE_COLLECTORS = ("registry",)
 """Collectors that need `cryptography` for a trusted root of Sigstore and for unusual keys."""
-_CRASHED = replay.ReplayResult(error=replay.INTERNAL_ERROR, not_checked="The comparison failed in this browser.")
+_CRASHED = ReplayResult(error=replay.INTERNAL_ERROR, not_checked="The comparison failed in this browser.")
 WORDING = {
     "--key requires": "the public key that you added requires",
     "and specify it with --key": "and add it on this page",
@@ -66,13 +67,13 @@ class PagePrimitives(Primitives):
     def verify_keyless(self, signature: bytes, manifest: bytes, identity: keyless.Identity, custom: bytes) -> str:
         raise NotCheckedHere("The bundle has a keyless signature, which requires `auditor` with the extra `keyless`.")
 
-    def replay(self, folder: Path) -> replay.ReplayResult:
+    def replay(self, folder: Path) -> ReplayResult:
         """Replay in the worker, which has no access to the network or to other files of the user."""
         try:
             with trust.use_operations(ImageKeys(self.crypto)):
                 result = replay.replay(folder)
             if self.is_waiting():  # a difference would end the check before it collects the signatures of later runs
-                return replay.ReplayResult()
+                return ReplayResult()
             if result.error == replay.INTERNAL_ERROR:  # ImportError and NotCheckedHere also stop a collector
                 result = replay.replay(folder, _NATIVE_COLLECTORS)
         except Exception:  # the command line also continues after a crash

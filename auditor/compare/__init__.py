@@ -26,6 +26,7 @@ from contextlib import closing
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.outages import ReportOutages
 from auditor.compare.causes import Audits, Case, find_causes
 from auditor.compare.causes.checkouts import Checkouts
 from auditor.compare.causes.policies import has_other_built_ins
@@ -36,7 +37,6 @@ from auditor.compare.lost_evidence import Losses
 from auditor.compare.marks import find_mark_changes
 from auditor.compare.matching import Results, match_results
 from auditor.compare.new_questions import NewQuestion, add_questions, find_new_questions, list_question_ids
-from auditor.compare.outages import without_hidden_fixes
 from auditor.compare.paths import find_opened_to_outsiders, find_service_changes, without_unproven_fixes
 from auditor.compare.removed_dangers import RemovedDangers
 from auditor.compare.result_changes import compare_results
@@ -61,6 +61,7 @@ __all__ = ["Changes", "Sides", "compare", "match_results"]
 
 type _DroppedControls = Mapping[tuple[str, Aspect], str]
 """Each control and aspect that only the older report evaluates -> the reason."""
+_IMPROVEMENTS = frozenset({"fixed", "gone", "now known"})
 
 
 def compare(sides: Sides) -> Comparison:
@@ -74,7 +75,7 @@ def compare(sides: Sides) -> Comparison:
 
     dangers = RemovedDangers(old, new, before, sides.changes, _edits_unread_files(sides))
     differences = dangers.reclassify(differences)
-    differences = without_hidden_fixes(differences, new, is_shared=sides.has_same_rules)
+    differences = _without_hidden_fixes(differences, new, is_shared=sides.has_same_rules)
     differences = list(_accept_incomplete_safeguards(differences, sides.incomplete))
     differences += _list_dropped_controls(dropped, differences, sides)
     differences += sides.unlisted
@@ -305,3 +306,17 @@ def _find_obscured(
         changed_entries = find_changed_entries(sides.old.scope, sides.new.scope, sides.old.services)
         obscured |= {entry.repository for entry in changed_entries}
     return obscured
+
+
+def _without_hidden_fixes(differences: list[Difference], new: Report, *, is_shared: bool) -> list[Difference]:
+    """Return the differences with each improvement as a loss if a transient gap of the newer report can explain it.
+    `is_shared`: whether both reports use the same responses, as the two sides of a check do."""
+    if is_shared:
+        return differences
+    outages = ReportOutages(new)
+    return [
+        replace(each, change="no longer judged", why="a part of its evidence could not be read")
+        if each.change in _IMPROVEMENTS and outages.may_hide(each.control, each.subject)
+        else each
+        for each in differences
+    ]

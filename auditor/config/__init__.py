@@ -29,12 +29,10 @@ from msgspec import UNSET, Struct
 from msgspec.structs import asdict
 
 from auditor.config import baseline, setting_checks
-from auditor.config.company_controls import check_company_controls
 from auditor.config.confirmations import check_confirmations
 from auditor.config.globs import expand_globs
 from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leavers
 from auditor.config.names import check_scope_names
-from auditor.config.responses import check_responses
 from auditor.config.scope_merging import complete_scope, declares_stages, merge_production
 from auditor.config.services import check_layout, check_named_services, check_services, locate_services
 from auditor.config.tools import ToolFile, read_tools
@@ -415,8 +413,8 @@ def _create_configuration(path: Path, data: bytes, document: Node, *, alone: boo
         store=root.store,
         omits_sources=sources is None,
         changes=root.changes,
-        responses=check_responses(root.responses, document),
-        company_controls=check_company_controls(root.company_controls, document),
+        responses=setting_checks.check_responses(root.responses, document),
+        company_controls=setting_checks.check_company_controls(root.company_controls, document),
         leavers=leavers,
         document=document,
         tools=tools,

@@ -32,10 +32,7 @@ def extend_list(path: Path, data: bytes, key: str, entries: str, replaced: Colle
         kept = [entry for index, entry in enumerate(document.entries) if index not in removed]
         document.append(textwrap.dedent(entries), removed)
         return document.render(document.values | {key: [*kept, *load_values(entries)]})
-    raise ConfigurationError(
-        f"{path}: cannot add entries to `{key}` in this layout, so the file was not changed",
-        f"Write `{key}` as a list with one `-` for each entry, without anchors and tabs.",
-    )
+    raise refuse_layout(path, key, "add entries to")
 
 
 def extend_entries(
@@ -55,45 +52,32 @@ def extend_entries(
             document.extend(index, textwrap.dedent(lines))
             expected[index] = {name: value for name, value in expected[index].items() if name not in dropped} | added
         return document.render(document.values | {key: expected})
-    raise ConfigurationError(
-        f"{path}: cannot add keys to the entries of `{key}` in this layout, so the file was not changed",
-        f"Write `{key}` as a list with one `-` for each entry, without anchors and tabs.",
-    )
+    raise refuse_layout(path, key, "add keys to the entries of")
 
 
-def set_values(path: Path, data: bytes, key: str, indexes: Collection[int], values: Mapping[str, str]) -> bytes:
-    """Return the content `data` of a file with other values in entries of the top-level list `key`.
-
-    `values`: an existing key -> its value as YAML. Raises ConfigurationError unless all other values stay the same.
-    """
-    with contextlib.suppress(yaml.YAMLError, ValueError):
-        document, changed = _Document(data, key), {name: load_values(value) for name, value in values.items()}
-        expected = [entry | changed if index in indexes else entry for index, entry in enumerate(document.entries)]
-        document.set_values(indexes, values)
-        return document.render(document.values | {key: expected})
-    raise refuse_layout(path, key)
-
-
-def set_member_values(
+def set_values(
     path: Path, data: bytes, key: str, inner: str, values: Mapping[tuple[int, int | None], Mapping[str, str]]
 ) -> bytes:
-    """Like `set_values`, with values for each position: the index of an entry, and that of an item of its list `inner`
-    or None."""
+    """Return the content `data` of a file with other values in entries of the top-level list `key`.
+
+    `values`: a position -> its existing keys with their values as YAML. A position is the index of an entry, and that of an
+    item of its list `inner` or None. Raises ConfigurationError unless all other values stay the same.
+    """
     with contextlib.suppress(yaml.YAMLError, ValueError, LookupError):
         document = _Document(data, key)
         expected = copy.deepcopy(document.entries)
         for (index, number), own in values.items():
             entry = expected[index] if number is None else expected[index][inner][number]
             entry.update({name: load_values(value) for name, value in own.items()})
-            document.set_values([index], own, None if number is None else (inner, number))
+            document.set_values(index, own, None if number is None else (inner, number))
         return document.render(document.values | {key: expected})
     raise refuse_layout(path, key)
 
 
-def refuse_layout(path: Path, key: str) -> ConfigurationError:
+def refuse_layout(path: Path, key: str, action: str = "change the entries of") -> ConfigurationError:
     """Return the error for a list whose entries cannot be changed."""
     return ConfigurationError(
-        f"{path}: cannot change the entries of `{key}` in this layout, so the file was not changed",
+        f"{path}: cannot {action} `{key}` in this layout, so the file was not changed",
         f"Write `{key}` as a list with one `-` for each entry, without anchors and tabs.",
     )
 
@@ -249,20 +233,17 @@ class _Document:
             else:
                 self._replace_lines(name.start_mark.index, value.end_mark.index, "")
 
-    def set_values(
-        self, indexes: Collection[int], values: Mapping[str, str], member: tuple[str, int] | None = None
-    ) -> None:
-        """Replace the values of existing keys in these entries. `member`: the name of their list and the index of its
-        item that has the keys."""
-        for index in indexes:
-            node = self._list.value[index]
-            if member is not None:
-                node = {name.value: value for name, value in node.value}[member[0]].value[member[1]]
-            for name, value in node.value:
-                if name.value in values:
-                    start = value.start_mark.index
-                    end = start + len(self._text[start : value.end_mark.index].rstrip())  # a block has a line end
-                    self._changes.append(_Change(start, end, values[name.value]))
+    def set_values(self, index: int, values: Mapping[str, str], member: tuple[str, int] | None) -> None:
+        """Replace the values of existing keys in an entry. `member`: the name of its list and the index of the item that
+        has the keys."""
+        node = self._list.value[index]
+        if member is not None:
+            node = {name.value: value for name, value in node.value}[member[0]].value[member[1]]
+        for name, value in node.value:
+            if name.value in values:
+                start = value.start_mark.index
+                end = start + len(self._text[start : value.end_mark.index].rstrip())  # a block has a line end
+                self._changes.append(_Change(start, end, values[name.value]))
 
     def replace(self, entries: Mapping[int, str]) -> None:
         """Replace the entries at these indexes of a block list. Their comments precede them."""

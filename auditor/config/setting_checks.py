@@ -9,12 +9,26 @@ import re
 from collections.abc import Collection, Sequence
 from pathlib import Path
 
+from msgspec.structs import asdict, replace
+
+from auditor.config.baseline import is_date
 from auditor.config.waivers import ACCOUNT_HINT, ACCOUNT_NAME
 from auditor.model.accounts import AccountIndex
-from auditor.model.configuration import DEPLOY_KEY, BuilderSpec, ChangeSettings, CommonScope, Selection, StoreSettings
+from auditor.model.configuration import (
+    DEPLOY_KEY,
+    BuilderSpec,
+    ChangeSettings,
+    CommonScope,
+    CompanyControl,
+    DeclaredResponse,
+    ManagementResponse,
+    Selection,
+    StoreSettings,
+)
 from auditor.model.control import SEVERITIES
 from auditor.readers.text.decode import Mismatch, did_you_mean
 from auditor.readers.text.durations import parse_duration
+from auditor.readers.text.redact import remove_secrets
 from auditor.readers.text.regular_expressions import find_pattern_error
 from auditor.readers.text.yaml import Node
 from auditor.sources import load_module
@@ -22,6 +36,19 @@ from auditor.sources import names as source_names
 
 _KEYS_OF_OTHER_TOOLS = frozenset({"disable", "disabled", "exclude", "excluded", "skip", "off"})
 """The keys with which other tools turn off a rule."""
+_COMPANY_CONTROL_HINTS = {
+    "id": "Enter the ID that your assessor uses, such as `CM-1`.",
+    "text": "Enter the wording of your control.",
+}
+_RESPONSE_TEXTS = {
+    "control": "Enter the ID of the control, such as `duties.gate_quorum`.",
+    "response": "Write what management states about the deviation.",
+    "by": "Enter the name of the person who responds.",
+}
+_RESPONSE_DATES = {
+    "deviation": "Enter a day on which the deviation existed.",
+    "date": "Enter the day on which the response was written.",
+}
 
 
 def check_source_keys(document: Node, valid_keys: Collection[str]) -> None:
@@ -188,3 +215,53 @@ def check_baseline_path(path: Path, document: Node) -> None:
 def _find_node(parent: Node, *keys: str | int) -> Node:
     """Return the node to which an error points: the one at these keys, or `parent` if there is none."""
     return parent.get(*keys) or parent
+
+
+def check_company_controls(controls: Sequence[CompanyControl], root: Node) -> list[CompanyControl]:
+    """Return the controls without secrets. Raises Mismatch for an empty or repeated ID, and for an empty text."""
+    checked: dict[str, CompanyControl] = {}
+    for number, control in enumerate(controls):
+        entry = root.get("company_controls", number) or root
+        for key, hint in _COMPANY_CONTROL_HINTS.items():
+            if not getattr(control, key).strip():
+                raise Mismatch(f"company_controls: `{key}` is empty", entry.get(key) or entry, hint)
+        name, text = (" ".join(remove_secrets(value).split()) for value in (control.id, control.text))
+        if name in checked:
+            message = f"company_controls: there are two entries with the ID `{name}`"
+            raise Mismatch(message, entry.get("id") or entry, "Combine them in one entry, or change one ID.")
+        checked[name] = replace(control, id=name, text=text)
+    return list(checked.values())
+
+
+def check_responses(responses: Sequence[DeclaredResponse], root: Node) -> list[ManagementResponse]:
+    """Return the responses with their lines, and without secrets. Raises Mismatch."""
+    checked = []
+    for number, response in enumerate(responses):
+        entry = root.get("responses", number) or root
+        _check_response(response, entry)
+        fields = asdict(response)
+        fields["response"] = remove_secrets(response.response).strip()
+        checked.append(ManagementResponse(**fields, line=entry.line))
+    return checked
+
+
+def _check_response(response: DeclaredResponse, entry: Node) -> None:
+    if bool(response.subject) == bool(response.subjects):
+        raise Mismatch(
+            "a response requires either `subject` (exact) or `subjects` (patterns)",
+            entry,
+            'To respond for all resources of the control, use `subjects: ["*"]`.',
+        )
+    for key, hint in _RESPONSE_TEXTS.items():
+        if not getattr(response, key).strip():
+            raise Mismatch(f"responses: `{key}` is empty", entry.get(key) or entry, hint)
+    for key, hint in _RESPONSE_DATES.items():
+        if not is_date(value := getattr(response, key)):
+            message = f"responses: `{key}` must be a date such as 2026-11-07, not `{value}`"
+            raise Mismatch(message, entry.get(key) or entry, hint)
+    if response.date < response.deviation:
+        raise Mismatch(
+            f"responses: the response of {response.date} is dated before the deviation of {response.deviation}",
+            entry.get("date") or entry,
+            "Correct `date` or `deviation`. To accept a finding in advance, add a waiver.",
+        )

@@ -101,12 +101,7 @@ class _Positions:
         with contextlib.suppress(yaml.YAMLError, ValueError):  # the edit then reports the layout
             values = editing.load_values(decode_text(data).text) or {}
             for index, entry in enumerate(values.get(key) or ()):
-                if (
-                    isinstance(entry, dict)
-                    and "<<" in entry
-                    and FORMS[key].required not in entry
-                    and FORMS[key].inner not in entry
-                ):
+                if isinstance(entry, dict) and "<<" in entry and entry.keys().isdisjoint(FORMS[key]):
                     break  # an anchor can contain several, so the later positions are unknown
                 members = entry.get(FORMS[key].inner) if isinstance(entry, dict) else None
                 self.all += [(index, number) for number in range(len(members))] if members else [(index, None)]
@@ -140,7 +135,7 @@ def renew_entries(path: Path, data: bytes, waivers: Mapping[int, WaiverSpec], ap
     of an entry are renewed, they move to a new entry. Raises ConfigurationError."""
     whole, partial = _Positions(data, _WAIVERS).divide(path, _WAIVERS, waivers)
     values = {key: _render_value(key, text) for key, text in approval.items()}
-    data = editing.set_values(path, data, _WAIVERS, whole, values)
+    data = editing.set_values(path, data, _WAIVERS, "", {(entry, None): values for entry in whole})
     moved = group_by((replace(waivers[index], **approval) for index in partial.values()), lambda each: each.reason)
     entries = "".join(render_waiver_entry(same, same[0]) for same in moved.values())
     return replace_acceptances(path, data, _WAIVERS, partial.values(), entries) if entries else data
@@ -160,9 +155,8 @@ def rename_entry(path: Path, data: bytes, index: int, old: WaiverSpec, new: Waiv
             path, data, _WAIVERS, {entry: f"subjects: [{', '.join(map(quote, new.subjects))}]\n"}
         )
     keys = [key for key in ("control", "subject") if getattr(new, key) != getattr(old, key)]
-    return editing.set_values(
-        path, data, _WAIVERS, [entry], {key: _render_value(key, getattr(new, key)) for key in keys}
-    )
+    values = {key: _render_value(key, getattr(new, key)) for key in keys}
+    return editing.set_values(path, data, _WAIVERS, "", {(entry, None): values})
 
 
 def rename_confirmations(path: Path, data: bytes, changes: Mapping[int, tuple[str, str]]) -> bytes:
@@ -175,7 +169,7 @@ def rename_confirmations(path: Path, data: bytes, changes: Mapping[int, tuple[st
         positions.all[index]: {"question": quote(question), "fingerprint": f'"{fingerprint}"'}
         for index, (question, fingerprint) in changes.items()
     }
-    return editing.set_member_values(path, data, key, FORMS[key].inner, values)
+    return editing.set_values(path, data, key, FORMS[key].inner, values)
 
 
 def narrow_entries(

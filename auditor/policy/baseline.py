@@ -14,6 +14,7 @@ from auditor.model.configuration import Known
 from auditor.model.control import Key
 from auditor.model.ids import is_within
 from auditor.model.place import At
+from auditor.model.record import group_by
 from auditor.model.report import Finding, KnownLine, Report, Result, State
 from auditor.policy import verdict
 from auditor.policy.finding_changes import changed_findings, compare_failures
@@ -103,12 +104,9 @@ def with_baseline(report: Report, baseline: Iterable[Known]) -> Report:
     exit code."""
     results = {entry.key: entry for entry in report.results}
     lines, worse, outages = [], {}, ReportOutages(report)
-    entries: dict[Key, list[Known]] = {}
-    for entry in baseline:
-        entries.setdefault(entry.key, []).append(entry)
-    for key, variants in entries.items():
-        entry = _combine_entries(variants, results.get(key), report)
+    for key, variants in group_by(baseline, lambda entry: entry.key).items():
         current = results.get(key)
+        entry = _combine_entries(variants, current, report)
         state = _state(entry, current, report)
         state = "open" if state == "mended" and outages.may_hide(entry.control, entry.subject) else state
         if state == "worse" and current and (excess := _find_excess(entry, current)):

@@ -104,7 +104,7 @@ def evaluate(
     workers = workers or Workers()
     loaded.start(engine)  # the engine starts during these imports
     from auditor.policy.build_report import build_report
-    from auditor.policy.discarded.other_namespaces import controls_of_production
+    from auditor.policy.discarded.unknown_results import controls_of_production
     from auditor.policy.run_controls import ControlRun
     from auditor.policy.same_defects import link_findings
 

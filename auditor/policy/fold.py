@@ -29,7 +29,7 @@ from auditor.model.gap import Gap, contains_kind
 from auditor.model.ids import container_finder, pipeline_of, prefixes
 from auditor.model.place import At
 from auditor.model.plans import Feature
-from auditor.model.record import ORGANIZATION
+from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.setting_change import GithubSetting
 
 _LEG = re.compile(r" \([^()]*\)$")
@@ -201,10 +201,7 @@ class EvidenceIndex:
     @cached_property
     def _legs(self) -> dict[str, list[str]]:
         """Return the jobs by their ID without parentheses, because `needs` does not name the legs of a matrix."""
-        legs: dict[str, list[str]] = {}
-        for identity in self.jobs:
-            legs.setdefault(_LEG.sub("", identity), []).append(identity)
-        return legs
+        return group_by(self.jobs, lambda identity: _LEG.sub("", identity))
 
     def container_type(self, container: str) -> str:
         """Return `repository`, `cluster` or `organization`."""

@@ -23,8 +23,12 @@ from auditor.model.record import ORGANIZATION, group_by
 from auditor.policy import selection
 from auditor.policy import waivers as waive
 from auditor.policy.current_people import CurrentPeople
-from auditor.policy.discarded.other_namespaces import without_subjects, workloads_elsewhere
-from auditor.policy.discarded.settled_doubts import is_settled_by_cluster, without_settled
+from auditor.policy.discarded.unknown_results import (
+    is_settled_by_cluster,
+    without_settled,
+    without_subjects,
+    workloads_elsewhere,
+)
 from auditor.policy.engine import Policies
 from auditor.policy.fold import SubjectResult
 from auditor.policy.former_subjects import FormerSubjects

@@ -4,6 +4,7 @@ from msgspec.structs import replace
 
 from auditor.model.control import STATUSES
 from auditor.model.ids import may_be_variant, prefixes, resource_id
+from auditor.model.record import group_by
 from auditor.policy.fold import SubjectResult
 from auditor.policy.items.repeated import join_equal
 
@@ -16,9 +17,7 @@ def combine_variants(rows: list[Row]) -> list[Row]:
     subjects = [result.subject for result, _ in rows]
     if not may_be_variant("".join(subjects)) or list(map(resource_id, subjects)) == subjects:
         return rows
-    groups: dict[str, list[Row]] = {}
-    for row in rows:
-        groups.setdefault(resource_id(row[0].subject), []).append(row)
+    groups = group_by(rows, lambda row: resource_id(row[0].subject))
     return [_combine(subject, group) for subject, group in groups.items()]
 
 

@@ -52,6 +52,3 @@ def send(notification: Notification | None) -> NotificationOutcome | None:
         return NotificationOutcome(done=False, text=f"No notification was sent: {error}", hint=error.hint)
     delayed = "delayed " if notification.delayed else ""
     return NotificationOutcome(done=True, text=f"Sent a {delayed}notification: {notification.headline}.")
-
-
-__all__ = ["NotificationOutcome", "is_configured", "send"]

@@ -75,9 +75,8 @@ class StoredHistory(History):
             self._runtime.note(describe_saved(self._saved, self._runs.store))
         if (objection := self._runs.objection) and self._error is None:
             text = f"This run is not saved in {self._runs.store.objects.name}, because {objection.reason}."
-            if self._runs.provenance.system or not os.isatty(
-                0
-            ):  # without a terminal, it can be a cron job with --quiet
+            # Without a terminal, it can be a cron job with --quiet.
+            if self._runs.provenance.system or not os.isatty(0):
                 self._runtime.warn(text, objection.hint)
             else:
                 self._runtime.note(f"{text} {objection.hint}")

@@ -177,13 +177,9 @@ def _last_of_day(store: Store, day: str) -> Run:
     if of_day:
         return of_day[-1]
     earlier = max((run for run in runs if run.as_of[:10] < day), key=lambda run: run.as_of, default=None)
-    near = (
-        f"The last run before this date is run {earlier.number} of {earlier.as_of[:10]}."
-        if earlier
-        else f"The first run is from {runs[0].as_of[:10]}."
-        if runs
-        else SAVE_HINT
-    )
+    near = f"The first run is from {runs[0].as_of[:10]}." if runs else SAVE_HINT
+    if earlier:
+        near = f"The last run before this date is run {earlier.number} of {earlier.as_of[:10]}."
     raise UsageError(f"{store.objects.name}: there is no run of {day}", near)
 
 

@@ -14,11 +14,9 @@ def read_setting(data: bytes, *keys: str) -> str:
     text = decode_text(data).text.replace("\r\n", "\n")
     block = re.search(rf"^{keys[0]}:.*(\n([ \t#].*)?$)*", text, re.MULTILINE)
     try:
-        node = parse(block[0])[0] if block else None
+        node = parse(block[0])[0].get(*keys) if block else None
     except TextError:
         return ""
-    for key in keys:
-        node = node.get(key) if node is not None else None
     return (node.text or "") if node is not None else ""
 
 

@@ -1,6 +1,6 @@
 """Derive the facts about access reviews and leavers. They compare this run with stored runs.
 
-`reviews` checks the files in `access-reviews`, `reviewers` identifies who decided, and `removals` follows what they order.
+`reviews` checks the files in `access-reviews` and who decided, and `removals` follows what they order.
 `leavers` follows the people who have left, and `secrets` finds what they could read. `snapshots` looks up the accounts of
 a person in one run, and `spelling` suggests a name for a mistyped one.
 """

@@ -31,8 +31,7 @@ if TYPE_CHECKING:
     from auditor.collect.resolve.trusted_branches import resolve_unprotected_branches
     from auditor.collect.resolve.uncertain_scope import mark_uncertain_scope
     from auditor.collect.resolve.unread_attestations import find_unread_attestations
-    from auditor.collect.resolve.unread_charts import ask_for_unread_charts
-    from auditor.collect.resolve.unread_revisions import doubt_unread_revisions
+    from auditor.collect.resolve.unread_deliveries import ask_for_unread_charts, doubt_unread_revisions
 
 __all__ = [
     "LOOKED_UP",
@@ -74,7 +73,7 @@ _MODULES = {
     "Audit": "services.audit",
     "AuditedRepositories": "audited",
     "Hosting": "hosting",
-    "ask_for_unread_charts": "unread_charts",
+    "ask_for_unread_charts": "unread_deliveries",
     "connect_charts": "charts",
     "assume_separate_roles": "separate_roles",
     "assume_visibility": "releases.assumed_visibility",
@@ -82,7 +81,7 @@ _MODULES = {
     "connect_rollouts": "chart_ownership",
     "deployments_of": "charts",
     "remove_replaced_guesses": "charts",
-    "doubt_unread_revisions": "unread_revisions",
+    "doubt_unread_revisions": "unread_deliveries",
     "find_called_pipelines": "called_workflows",
     "find_deployed_merges": "deployed_merges",
     "find_unread_attestations": "unread_attestations",

@@ -13,6 +13,7 @@ from auditor.evidence.context import DeployedMerges
 from auditor.model.configuration import Scope
 from auditor.model.facts.pipelines import Job, Pipeline, Start
 from auditor.model.ids import repository_of
+from auditor.model.record import group_by
 from auditor.readers.filter_patterns import is_selected, select_names, selects_tag
 
 _WEBSITES = frozenset({"cloudflare-pages", "gh-pages", "github-pages", "netlify"})
@@ -29,9 +30,7 @@ def find_deployed_merges(
 ) -> dict[str, list[DeployedMerges]]:
     """Return the pushes that deploy the application to production, for each repository. If a Git tag does, only tags
     count."""
-    by_repository: dict[str, list[str]] = {}
-    for identity in pipelines:
-        by_repository.setdefault(repository_of(identity), []).append(identity)
+    by_repository = group_by(pipelines, repository_of)
     neighbors = lru_cache(1)(lambda repository: [pipelines[identity] for identity in by_repository[repository]])
     senders: dict[str, list[Job]] = {}
     for _, job in with_entries(jobs, "dispatches"):

@@ -21,7 +21,6 @@ from auditor.compare.causes.gaps import RESOLVED
 from auditor.compare.causes.leavers import leaver_changes
 from auditor.compare.causes.moves import FindPath, MovedSources
 from auditor.compare.causes.origins import Origins
-from auditor.compare.causes.people import explain_cases
 from auditor.compare.causes.policies import describe_build, policy_changes
 from auditor.compare.causes.scope import scope_changes
 from auditor.compare.causes.services import service_changes
@@ -29,6 +28,8 @@ from auditor.compare.causes.upgrade import Upgrade
 from auditor.compare.causes.waivers import waiver_changes
 from auditor.model.cause import Cause, UpgradeRole
 from auditor.model.comparison import Difference, FactChange
+from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.record import ORGANIZATION
 from auditor.readers.text.redact import remove_secrets
 from auditor.words import capitalize, plural
 
@@ -60,7 +61,7 @@ def find_causes(
     if audits.is_upgrade:  # another version detects other names in the same files
         rules = [rule for rule in rules if rule.detected is None or inputs.change_names(rule.detected, commits.files)]
     attribution = Attribution(audits, rules, MovedSources(audits, find_path), inputs.origins)
-    explanations, changed_rules = explain_cases(attribution, cases), [rule.cause for rule in rules]
+    explanations, changed_rules = _explain_cases(attribution, cases), [rule.cause for rule in rules]
     roles: dict[str, UpgradeRole] = {}
     if audits.is_upgrade:
         upgrade = Upgrade(describe_build(audits), attribution, inputs, commits)
@@ -151,3 +152,40 @@ def _describe_facts(facts: list[FactChange]) -> str:
     fact = min(facts, key=lambda fact: len(fact.before) + len(fact.after))
     others = f", with {plural(len(facts) - 1, 'other change')}" if facts[1:] else ""
     return capitalize(fact.describe("`{}`".format)) + others
+
+
+def _explain_cases(attribution: Attribution, cases: Sequence[Case]) -> list[Explanation]:
+    """Return the explanation of each case. A number of people summarizes other controls, so it shares their cause."""
+    explanations = [attribution.explain(case) for case in cases]
+    causes: dict[tuple[str, str], list[Cause]] = {}
+    for case, explanation in zip(cases, explanations, strict=True):
+        result = case.now or case.was
+        if result is not None and result.control != PEOPLE_CONTROL and explanation.cause.kind != "unknown":
+            is_repository = attribution.audits.new.containers.get(result.container) == "repository"
+            key = (result.container if is_repository else ORGANIZATION, result.control)
+            causes.setdefault(key, []).append(explanation.cause)
+    return [
+        _explain_number(attribution, case, causes) or explanation
+        if case.difference.control == PEOPLE_CONTROL and explanation.cause.kind == "unknown"
+        else explanation
+        for case, explanation in zip(cases, explanations, strict=True)
+    ]
+
+
+def _explain_number(
+    attribution: Attribution, case: Case, causes: dict[tuple[str, str], list[Cause]]
+) -> Explanation | None:
+    """Return the only cause of the controls that close the cheapest path, or else the only change in the repository.
+    `causes`: repository or `organization`, and control -> causes of its differences."""
+    name, audits = case.difference.subject, attribution.audits
+    services = (audits.new.services.get(name), audits.old.services.get(case.difference.formerly or name))
+    controls = {control for service in services if service for path in service.paths[:1] for control in path.closed_by}
+    candidates = [
+        cause
+        for container in (name, ORGANIZATION)
+        for control in sorted(controls)
+        for cause in causes.get((container, control), ())
+    ]
+    if candidates:
+        return Explanation(candidates[0]) if len({(cause.kind, cause.text) for cause in candidates}) == 1 else None
+    return attribution.only_change_in(name, case)

@@ -35,13 +35,13 @@ from auditor.model.facts.services import Service
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import AskedControl, MissingProduction, Population, Report, Result, WaiverLine
 from auditor.policy import drift, frameworks, selection, verdict
-from auditor.policy.assemble.details import add_details
+from auditor.policy.assemble.details import add_details, with_original_files
 from auditor.policy.assemble.results import build_results
 from auditor.policy.overview import Overview, overview_of
 from auditor.policy.parameters import insert
 from auditor.policy.run_controls import ControlResults, Evaluation
 from auditor.policy.same_defects import share_waivers
-from auditor.policy.texts import ci_examples, generated_files, plan_text
+from auditor.policy.texts import ci_examples, plan_text
 from auditor.policy.texts.retiring_policies import announce_retirement
 from auditor.version import full_version
 
@@ -72,7 +72,7 @@ def report(
 
     gaps = [*evidence.gaps, *evaluation.gaps]  # results refer to a gap by its index in this list
     results = build_results(evidence, evaluation, reported_controls, gaps)
-    results = generated_files.with_original_files(results, evidence, reported_controls)
+    results = with_original_files(results, evidence, reported_controls)
     if evidence.observed:  # a running cluster was read, which can differ from its manifests
         results = drift.with_drift(share_waivers(results, evidence), evidence, controls)
     services = _select_evaluated_services(evidence, results)

@@ -19,10 +19,9 @@ from auditor.model.control import APPROVAL_CONTROL, PEOPLE_CONTROL
 from auditor.model.evidence import Evidence
 from auditor.model.facts.reviews import REVIEWS
 from auditor.model.facts.services import Service
-from auditor.model.report import AskedControl, Result
+from auditor.model.report import AskedControl, Finding, FindingStep, Result
 from auditor.policy.assumed_jobs import with_assumed_jobs
 from auditor.policy.texts import plan_text
-from auditor.policy.texts.entry_steps import with_steps
 from auditor.words import clip, inflect, shorten_list
 
 
@@ -39,7 +38,7 @@ def add_details(
     results = _with_custom_proofs(results, controls)
     results = [_with_number_of_people(result, services) for result in results]
     results = [_with_standard_changes(result, evidence) for result in results]
-    return [with_steps(result, evidence) for result in results]  # steps for inputs that outsiders choose
+    return [_with_steps(result, evidence) for result in results]  # steps for inputs that outsiders choose
 
 
 def _with_unknown_reviewers(result: Result, evidence: Evidence) -> Result:
@@ -117,3 +116,49 @@ def _with_standard_changes(result: Result, evidence: Evidence) -> Result:
         return result
     summaries = [update.summary for update in bot_updates.unattended]
     return replace(result, about=" ".join(["Standard changes:", *summaries]))
+
+
+def _with_steps(result: Result, evidence: Evidence) -> Result:
+    """Return a result whose findings have steps if they point to an input that outsiders choose."""
+    if result.control != "pipelines.pr_never_publishes" or not result.findings or result.subject not in evidence.job:
+        return result
+    job = evidence.job[result.subject]
+    pipeline = evidence.pipeline.get(job.pipeline)
+    starts = (pipeline.starts if pipeline is not None else None) or []
+
+    def add_steps(finding: Finding) -> Finding:
+        item = next((each for each in job.inputs or () if each.outsiders and each.at == finding.at), None)
+        if item is None:
+            return finding
+        triggers = [start for start in starts if start.event == item.source][:1]
+        steps = [FindingStep(text=f"`{start.event}` starts the workflow.", at=start.at) for start in triggers]
+        if item.entered:
+            steps.append(FindingStep(text=f"`{item.name}` enters the job.", at=item.entered))
+        return replace(finding, steps=[*steps, FindingStep(text=f"`{item.name}` becomes code.", at=item.at)])
+
+    return replace(result, findings=list(map(add_steps, result.findings)))
+
+
+def with_original_files(
+    results: list[Result], evidence: Evidence, controls: Mapping[str, AskedControl]
+) -> list[Result]:
+    """Return the results. The fix of each finding in a generated file starts with the file to change."""
+    notes = {
+        file.at.source: f"Make the change in `{file.generated_from}` and run `gh aw compile`, because "
+        f"`{identity.rpartition('/')[2]}` is generated."
+        for identity, file in evidence.pipeline_file.items()
+        if file.generated_from
+    }
+    if not notes:
+        return results
+
+    def add_note(finding: Finding, control: AskedControl) -> Finding:
+        note = notes.get(finding.at.source)
+        return replace(finding, fix=f"{note} {finding.fix or control.fix}") if note else finding
+
+    return [
+        replace(result, findings=[add_note(finding, controls[result.control]) for finding in result.findings])
+        if result.findings
+        else result
+        for result in results
+    ]

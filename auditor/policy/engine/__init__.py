@@ -12,6 +12,7 @@ from typing import Any, Protocol, Self
 from msgspec import Struct
 
 from auditor.errors import AuditorError, UsageError
+from auditor.policy.engine.streaming import default_jobs, in_order
 
 NAMES = ("embedded", "opa")
 _IN_BROWSER = sys.platform == "emscripten"
@@ -71,6 +72,11 @@ class Policies(Protocol):
     ) -> Iterator[tuple[str, Answers]]:
         """Call `ask` for each name and document, and yield the answers in this order. `jobs` is the number of parallel
         evaluations. 0 stands for all usable processors. Documents are read when they are needed."""
+
+        def ask(item: tuple[str, bytes]) -> tuple[str, Answers]:
+            return item[0], self.ask(controls, item[1], timeout=timeout)
+
+        return in_order(ask, documents, default_jobs(jobs), self.close)
 
     def evaluate(self, reference: str, document: bytes, *, timeout: float) -> Outcome:
         """Return the value of a single query."""

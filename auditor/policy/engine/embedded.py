@@ -5,7 +5,7 @@ import importlib.util
 import json
 import threading
 import weakref
-from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, Self
 
@@ -19,7 +19,6 @@ from auditor.policy.engine.linking import ANSWERS, Linker
 from auditor.policy.engine.places import engine_error
 from auditor.policy.engine.process import Connection, Process, ProcessDied
 from auditor.policy.engine.queries import ControlQueries, check_loadable, control_query, document_error
-from auditor.policy.engine.streaming import default_jobs, in_order
 
 DISTRIBUTION = "gordon-to-regorus"
 VERSION = "0.13.0"  # the version in pyproject.toml, whose results were compared with those of OPA
@@ -156,16 +155,6 @@ class EmbeddedPolicies(Policies):
             answers |= self._queries.ask(others, conversation.query)
         return {control: answers[control] for control in controls}
 
-    def ask_many(
-        self, controls: Sequence[str], documents: Iterable[tuple[str, bytes]], *, timeout: float, jobs: int = 0
-    ) -> Iterator[tuple[str, Answers]]:
-        """See `Policies.ask_many`."""
-
-        def ask(item: tuple[str, bytes]) -> tuple[str, Answers]:
-            return item[0], self.ask(controls, item[1], timeout=timeout)
-
-        return in_order(ask, documents, default_jobs(jobs), self.close)
-
     def evaluate(self, reference: str, document: bytes, *, timeout: float) -> Outcome:
         """See `Policies.evaluate`."""
         with _DocumentSession(self, document, timeout) as conversation:
@@ -253,9 +242,10 @@ class _DocumentSession:
             if reply:
                 return self._handle_failure(reply)
             result = json.loads(body).get("result")
-        except ProcessDied as error:
-            return QueryFailure(error)
-        except (CompileError, EngineError) as error:  # from loading the policies again after a crash
+        except (
+            CompileError,
+            EngineError,
+        ) as error:  # a crash, or an error while the policies are loaded again after one
             return QueryFailure(error)
         except ValueError, RecursionError, AttributeError:
             return QueryFailure(EngineError("The embedded Rego engine returned an invalid response."))

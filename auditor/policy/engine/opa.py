@@ -12,7 +12,7 @@ import shutil
 import tempfile
 import threading
 import weakref
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -25,7 +25,6 @@ from auditor.policy.engine.linking import ANSWERS, PACKAGE, Linker
 from auditor.policy.engine.opa_server import OpaServer
 from auditor.policy.engine.places import one_line
 from auditor.policy.engine.queries import ControlQueries, check_loadable, document_error
-from auditor.policy.engine.streaming import default_jobs, in_order
 from auditor.programs import Limits, Result, Server, describe_exit
 
 OLDEST = (1, 17, 0)
@@ -146,16 +145,6 @@ class OpaPolicies(Policies):
         for group in group_by(controls, self._linker.contains).values():
             answers |= self._queries.ask(group, query, together)
         return {control: answers[control] for control in controls}
-
-    def ask_many(
-        self, controls: Sequence[str], documents: Iterable[tuple[str, bytes]], *, timeout: float, jobs: int = 0
-    ) -> Iterator[tuple[str, Answers]]:
-        """See `Policies.ask_many`."""
-
-        def ask(item: tuple[str, bytes]) -> tuple[str, Answers]:
-            return item[0], self.ask(controls, item[1], timeout=timeout)
-
-        return in_order(ask, documents, default_jobs(jobs), self.close)
 
     def start_server(self) -> bool:
         """Start the server now instead of for the first document, and return whether it runs."""

@@ -47,6 +47,6 @@ def column(source: str, line: int, counted: int) -> int:
     return len(lines[line - 1]) + 1
 
 
-def one_line(text: str, max_length: int = 300) -> str:
+def one_line(text: str) -> str:
     """Return the text of an engine for use in a message: in one line, without control characters, and shortened."""
-    return " ".join("".join(character if character.isprintable() else " " for character in text).split())[:max_length]
+    return " ".join("".join(character if character.isprintable() else " " for character in text).split())[:300]

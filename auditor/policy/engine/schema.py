@@ -17,11 +17,10 @@ def mismatch(value: Any, schema: Mapping[str, Any]) -> str:
     engine = regorus.Engine()
     engine.set_input_json(document)
     try:
-        fits, reason = engine.eval_query("json.match_schema(input.value, input.schema)")["result"][0]["expressions"][0][
-            "value"
-        ]
+        result = engine.eval_query("json.match_schema(input.value, input.schema)")["result"]
     except RuntimeError as error:  # the schema is invalid
         return next(
             (line.removeprefix("error: ") for line in str(error).splitlines() if line.startswith("error: ")), str(error)
         )
+    fits, reason = result[0]["expressions"][0]["value"]
     return "" if fits else str(reason)

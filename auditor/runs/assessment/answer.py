@@ -7,6 +7,7 @@ from auditor.model.history import Seen
 from auditor.model.record import group_by
 from auditor.reports.common.words import one_line, sentences
 from auditor.runs.assessment import services
+from auditor.runs.history.wording import format_run
 from auditor.words import inflect, join_words, plural, shorten_list
 
 _MAX_NUMBERS = 3
@@ -29,7 +30,7 @@ def describe_answer(assessment: Assessment) -> Iterator[str]:
     if start:
         earlier = set(runs[:start])
         parts += [
-            f"The answer changed during the period, and holds only since {_name_run(runs[start])}",
+            f"The answer changed during the period, and holds only since {format_run(runs[start])}",
             _describe_fewest([state for state in assessment.services if state.first in earlier], "needed before"),
         ]
     elif runs[1:]:
@@ -88,10 +89,6 @@ def _find_start(states: Sequence[ServiceState], runs: Sequence[Seen]) -> int:
         if {*own.values()} != {*last.values()} or any(last.get(name, it) != it for name, it in own.items()):
             return index + 1
     return 0
-
-
-def _name_run(run: Seen) -> str:
-    return f"run {run.run} of {run.as_of[:10]}"
 
 
 def _describe_fewest(states: Sequence[ServiceState], when: str) -> str:

@@ -126,10 +126,6 @@ class BundleArchive(ReadOnlyObjects):
         """See Objects."""
         return self.content(STORE + path) if STORE + path in self._entries else None
 
-    def read_all(self, paths: Iterable[str]) -> Iterator[bytes | None]:
-        """See Objects."""
-        return map(self.read, paths)
-
     def names(self, folder: str) -> Iterator[str]:
         """See Objects."""
         prefix = f"{STORE}{folder}/"

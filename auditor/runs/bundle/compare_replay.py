@@ -25,7 +25,8 @@ from auditor.model.run import ResponseReference, Run, Tree
 from auditor.readers.http.response_store import ResponseStore
 from auditor.runs.bundle import parallel, reevaluate
 from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, NOT_CHECKED_HERE, InvalidBundle
-from auditor.runs.bundle.replay import ANSWERS, EARLIER_RULES, EVIDENCE, FILES, PROVING_RUNS, ReplayResult, servers
+from auditor.runs.bundle.replay import ANSWERS, EARLIER_RULES, EVIDENCE, FILES, PROVING_RUNS, servers
+from auditor.runs.bundle.replay_differences import ReplayResult
 from auditor.runs.store import Store
 from auditor.words import plural, shorten_lines
 from auditor.workers import Workers

@@ -42,7 +42,7 @@ from auditor.policy.baseline import with_baseline, with_current_ids
 from auditor.policy.confirmations import Confirmations
 from auditor.policy.current_people import CurrentPeople
 from auditor.policy.discarded import missing_production
-from auditor.policy.discarded.other_namespaces import controls_of_production
+from auditor.policy.discarded.unknown_results import controls_of_production
 from auditor.policy.evaluation import LoadedPolicies, evaluate
 from auditor.policy.former_subjects import FormerSubjects
 from auditor.policy.library import Library

@@ -4,7 +4,7 @@ A worker receives the contents of one run at a time, and never opens the bundle.
 """
 
 import contextlib
-from collections.abc import Callable, Generator, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterator, Mapping, Sequence
 from concurrent.futures import BrokenExecutor
 
 from auditor.model.run import Run
@@ -26,9 +26,6 @@ class _Contents(ReadOnlyObjects):
 
     def read(self, path: str) -> bytes | None:
         return self._objects.get(path)
-
-    def read_all(self, paths: Iterable[str]) -> Iterator[bytes | None]:
-        return map(self.read, paths)
 
     def names(self, folder: str) -> Iterator[str]:
         return (path for path in self._objects if path.startswith(f"{folder}/"))

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from auditor.model.bundle import Check
 from auditor.runs.bundle import compare_replay, keyless, signing, timestamp
-from auditor.runs.bundle.replay import ReplayResult
+from auditor.runs.bundle.replay_differences import ReplayResult
 from auditor.workers import Workers
 
 

@@ -60,19 +60,6 @@ from auditor.runs.bundle.replay_differences import (
 from auditor.runs.bundle.replay_versions import remove_later_deployment_records, remove_later_fields
 from auditor.runs.store.configuration import referenced_files
 
-__all__ = [
-    "ANSWERS",
-    "EARLIER_RULES",
-    "EVIDENCE",
-    "FILES",
-    "INTERNAL_ERROR",
-    "PROVING_RUNS",
-    "ReplayResult",
-    "main",
-    "replay",
-    "servers",
-]
-
 FILES, ANSWERS, EVIDENCE = "files", "answers", "evidence.json"
 EARLIER_RULES, PROVING_RUNS = "earlier-rules", "proving-runs.json"
 INTERNAL_ERROR = "an internal error occurred"

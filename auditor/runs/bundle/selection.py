@@ -40,8 +40,8 @@ def select(store: Store, runs: Iterable[Run], records: int, readings: Mapping[st
     return Store(_Selection(store.objects, paths, readings))
 
 
-class ReadOnlyObjects:
-    """The methods of `Objects` that write, for a store in a bundle. Each raises StoreError."""
+class ReadOnlyObjects(Objects):
+    """The `Objects` of a store in a bundle. Each method that writes raises StoreError."""
 
     def create(self, path: str, data: bytes) -> bool:
         """See Objects."""

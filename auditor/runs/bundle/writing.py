@@ -11,6 +11,7 @@ from msgspec import Struct
 from auditor.model.bundle import Manifest
 from auditor.model.run import Run
 from auditor.runs.bundle import MANIFEST, SIGNATURE, STAMP, STORE, SUMS
+from auditor.runs.bundle.signing import Sign
 from auditor.runs.store import FILE, Store, record_path
 from auditor.runs.store.references import referenced_paths
 from auditor.runs.store.timestamps import list_timestamps
@@ -18,7 +19,6 @@ from auditor.version import full_version
 
 COMPRESSED = (".xlsx", ".png")
 """Types of files that are already compressed. The contents of a store are compressed, too."""
-Sign = Callable[[bytes], bytes]
 
 
 class SigningSteps(Struct, frozen=True, kw_only=True):

@@ -38,15 +38,13 @@ class ContentWriter:
         """Add a content and return its hash. It is written by `flush` at the latest."""
         name = hash_content(data)
         if (location := content_path(self.month, name)) not in self._existing:
-            self._append(location, zlib.compress(data, zlib.Z_BEST_SPEED))
+            compressed = zlib.compress(data, zlib.Z_BEST_SPEED)
+            self._existing.add(location)
+            self._batch.append((location, compressed))
+            self._batch_size += len(compressed)
+            if self._batch_size >= MAX_BATCH_SIZE:
+                self.flush()
         return name
-
-    def _append(self, location: str, compressed: bytes) -> None:
-        self._existing.add(location)
-        self._batch.append((location, compressed))
-        self._batch_size += len(compressed)
-        if self._batch_size >= MAX_BATCH_SIZE:
-            self.flush()
 
     def flush(self) -> None:
         """Write all contents that were added."""

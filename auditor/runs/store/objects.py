@@ -24,6 +24,7 @@ class Objects(Protocol):
 
     def read_all(self, paths: Iterable[str]) -> Iterator[bytes | None]:
         """Return the contents of several objects in order, reading in parallel if that is faster."""
+        return map(self.read, paths)
 
     def create(self, path: str, data: bytes) -> bool:
         """Create an object atomically. Return False if it already exists, and do not change it."""

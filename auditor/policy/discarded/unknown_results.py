@@ -1,9 +1,13 @@
-"""Discard unknown results of workloads that do not run in production, whatever the missing value is."""
+"""Discard the unknown results that cannot affect production.
+
+These are the results of workloads in other namespaces, whatever the missing value is, and those for files that a running
+cluster settles. Findings stay, because the next release applies the files.
+"""
 
 from collections.abc import Collection, Iterable
 
 from auditor.analysis.scope.declared import matches_any
-from auditor.model.control import Control
+from auditor.model.control import PARTS, Control
 from auditor.model.evidence import Evidence
 from auditor.model.record import ORGANIZATION
 from auditor.policy.dependencies import Rules
@@ -33,4 +37,22 @@ def workloads_elsewhere(evidence: Evidence) -> frozenset[str]:
 def without_subjects(results: list[SubjectResult], excluded: Collection[str]) -> list[SubjectResult]:
     """Return the results without the unknown ones of these resources, or `not_applicable` if there are no others."""
     kept = [result for result in results if result.status != "unknown" or result.subject not in excluded]
+    return kept or [SubjectResult("*", ORGANIZATION, "not_applicable")]
+
+
+def is_settled_by_cluster(control: Control) -> bool:
+    """Return whether the same requirement is also evaluated for a cluster: by this control, or by another one for the
+    same essential part. Only files show migrations."""
+    if control.prerequisite == PARTS["migrations_evaluated"]:
+        return False
+    return "implementation" in control.aspects or bool(control.essential)
+
+
+def without_settled(results: list[SubjectResult], settled: Collection[int]) -> list[SubjectResult]:
+    """Return the results without those that are unknown only because of these gaps."""
+    kept = [
+        result
+        for result in results
+        if not (result.status == "unknown" and result.gaps and all(gap in settled for gap in result.gaps))
+    ]
     return kept or [SubjectResult("*", ORGANIZATION, "not_applicable")]
