@@ -13,22 +13,14 @@ from auditor.cli import common, options, terminal
 from auditor.errors import UsageError
 from auditor.evidence.views import evidence_for_origin
 from auditor.reports.text import lines
-from auditor.runs.trace import (
-    Page,
-    find_images,
-    find_versions,
-    find_workloads,
-    full_name,
-    match_images,
-    match_versions,
-    match_workloads,
-    suggest_workloads,
-    text,
-    trace_image,
-    trace_version,
-    trace_workload,
-)
+from auditor.runs.trace import text
 from auditor.runs.trace.components import find_component
+from auditor.runs.trace.gocdnext import find_versions, match_versions, trace_version
+from auditor.runs.trace.image_page import trace_image
+from auditor.runs.trace.images import find_images, full_name, match_images
+from auditor.runs.trace.page import Page
+from auditor.runs.trace.workload_page import trace_workload
+from auditor.runs.trace.workloads import find_workloads, match_workloads, suggest_workloads
 from auditor.words import more_lines, plural
 lazy from auditor.runs.trace.html import render
 

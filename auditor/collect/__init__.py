@@ -18,7 +18,7 @@ from typing import TYPE_CHECKING
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
-from auditor.collect import document, renames, resolve, settings, steps
+from auditor.collect import document, renames, settings, steps
 from auditor.collect.moved_sources import explain_missing_paths
 from auditor.collect.outages import FindPermitted
 from auditor.collect.plan import Plan
@@ -216,7 +216,9 @@ def _finish_gaps(request: _Request, collection: _Collection) -> None:
 def _remove_replaced_assumptions(collection: _Collection) -> None:
     """Remove the assumptions about a chart if a job shows how the chart is installed."""
     if charts := collection.gathered.facts["chart"]:
-        collection.assumed = resolve.remove_replaced_guesses(collection.assumed, charts)
+        from auditor.collect.resolve.charts import remove_replaced_guesses
+
+        collection.assumed = remove_replaced_guesses(collection.assumed, charts)
 
 
 def _build_evidence(request: _Request, collection: _Collection) -> Evidence:

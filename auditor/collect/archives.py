@@ -22,7 +22,7 @@ from msgspec import Struct
 from auditor import collectors, config
 from auditor.analysis.production.mentions import UNDECLARED, Mentions, remove_guesses
 from auditor.analysis.scope.services import get_entry
-from auditor.collect import archive_workers, packed_folders, resolve
+from auditor.collect import archive_workers, packed_folders
 from auditor.collect.discover import DiscoveryResult, notes, sources
 from auditor.collect.known_files import KnownFiles
 from auditor.collect.repositories import find_repositories
@@ -196,6 +196,8 @@ class UnpackedRepositories:
 
     def read_repository(self, archive: Archive) -> dict[str, Task]:
         """Read one repository. Return the collectors that ran or have a gap, by name."""
+        from auditor.collect.resolve.images import sets_images
+
         self.gathered.hosted_repositories.add(archive.name)
         uri = f"{archive.name}@{archive.commit[:12]}"
         folder = self.base / uri
@@ -211,7 +213,7 @@ class UnpackedRepositories:
         self.gathered.unsupported_texts += [
             (name, text)
             for name, text in unsupported_ci.texts(folder, self.products)
-            if text is None or resolve.sets_images(text)
+            if text is None or sets_images(text)
         ]
         page = {f"{uri}/": f"{archive.page}/"}
         result = DiscoveryResult(folder, self.base, repository=True)

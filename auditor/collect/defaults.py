@@ -21,6 +21,7 @@ from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task, create_tasks, find_file_server
 from auditor.collect.settings import declared_tools
 from auditor.config import Configuration, baseline
+from auditor.config.scope_merging import complete_scope
 from auditor.config.tools import ToolFile
 from auditor.evidence.collected import Output
 from auditor.evidence.context import CollectContext, RepositoryRoot
@@ -98,7 +99,7 @@ def with_detected_sources(
     if not configuration.infers_scope:
         return replace(configuration, sources=config.from_sources(root, found.sources, scope).sources), assumed
     detected = _configuration(root, found, answers, declared=scope, tools=configuration.tools)
-    scope = config.complete_scope(scope, detected.scope)
+    scope = complete_scope(scope, detected.scope)
     return replace(configuration, sources=detected.sources, scope=scope), [*_scope_assumptions(scope), *assumed]
 
 

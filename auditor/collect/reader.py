@@ -91,7 +91,7 @@ class Reader(Struct, frozen=True, kw_only=True):
             first = [task.with_jobs(jobs, context.scope) for task in first if task not in pipelines]
         self._read_round(first, context, gathered)
         if second := [task for task in tasks if task.collector.USES_MERGES]:
-            context = replace(context, deployed_merges=steps.find_deployed_merges(context, gathered))
+            context = replace(context, deployed_merges=steps.list_deployed_merges(context, gathered))
             later = EvidenceBuilder()
             with context.ledger.keep_collectors():  # `repository` also searches the files of the other collectors
                 self._read_round(second, context, later)

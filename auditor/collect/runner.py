@@ -8,7 +8,6 @@ import msgspec
 from msgspec import Struct, field
 
 from auditor import collectors
-from auditor.collect import resolve
 from auditor.collect.unread_files import UnreadFiles
 from auditor.collectors import Collector
 from auditor.config import Configuration
@@ -288,6 +287,8 @@ class EvidenceBuilder(Struct):
             context = msgspec.structs.replace(context, changes=self.facts["change"])
         if "job" not in task.collector.NEEDS:
             return context
+        from auditor.collect.resolve.charts import deployments_of
+
         repositories = context.by_name
         unread = {
             prefix
@@ -296,7 +297,7 @@ class EvidenceBuilder(Struct):
             for prefix in prefixes(gap.path)
             if prefix in repositories
         }
-        deployed = resolve.deployments_of(self.facts["job"], context.scope, where, unread)
+        deployed = deployments_of(self.facts["job"], context.scope, where, unread)
         return msgspec.structs.replace(context, deployed=deployed)
 
     def _add_output(self, item: Output) -> None:

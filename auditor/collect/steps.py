@@ -15,11 +15,12 @@ writes their output into `gathered`, the evidence that is being built:
 that `collect/reader.py` calls while it reads them.
 
 A step is imported and run only if the evidence has a fact or a gap that the step reads. This keeps start-up fast, and is
-the reason for the imports inside functions. `resolve.NAME` also imports its module on first use.
+the reason for the imports inside functions.
 """
 
 from collections.abc import Iterator, Sequence
 from functools import partial
+from typing import TYPE_CHECKING
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -27,10 +28,12 @@ from msgspec.structs import replace
 from auditor import collectors
 from auditor.analysis.questions.refused_lists import join_consequences
 from auditor.analysis.scope.services import OTHER_SYSTEM, has_other_system
-from auditor.collect import outages, resolve
+from auditor.collect import outages
 from auditor.collect.document import repository_folders
 from auditor.collect.plan import Plan
+from auditor.collect.resolve.audited import AuditedRepositories
 from auditor.collect.resolve.gaps import UNREAD_PIPELINES
+from auditor.collect.resolve.hosting import Hosting
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.discovery import unsupported_ci
 from auditor.evidence.compressed import candidates, with_entries
@@ -41,6 +44,9 @@ from auditor.model.facts.pipelines import Job
 from auditor.model.facts.services import DERIVED_KINDS, SERVICE_SOURCES
 from auditor.model.gap import Gap
 from auditor.model.ids import prefixes, repository_of
+
+if TYPE_CHECKING:
+    from auditor.collect.resolve.services.audit import Audit
 
 
 def connect_sources(
@@ -95,8 +101,10 @@ def _resolve_called_workflows(context: CollectContext, gathered: EvidenceBuilder
     of those beside them that nothing calls."""
     if not _has_workflows(gathered):
         return
+    from auditor.collect.resolve.called_workflows import find_called_pipelines
+
     facts = gathered.facts
-    reusable = resolve.find_called_pipelines(facts["pipeline"], facts["job"], context.scope)
+    reusable = find_called_pipelines(facts["pipeline"], facts["job"], context.scope)
     removed = reusable.called | reusable.uncalled
     if not removed:
         return
@@ -127,16 +135,17 @@ def _resolve_charts(tasks: Sequence[Task], context: CollectContext, gathered: Ev
     """Connect deployment jobs with the charts that they deploy, and find the first-party workloads of charts."""
     if not any("chart" in task.collector.KINDS for task in tasks):
         return
-    from auditor.collect.resolve.charts import is_needless
+    from auditor.collect.resolve.chart_ownership import connect_rollouts, resolve_chart_ownership
+    from auditor.collect.resolve.charts import connect_charts, is_needless
 
     facts = gathered.facts
-    gathered.replace_facts(resolve.connect_charts(facts["job"], facts["chart"], context.scope))
-    gathered.replace_facts(resolve.connect_rollouts(facts["chart"], facts["rollout"].values()))
+    gathered.replace_facts(connect_charts(facts["job"], facts["chart"], context.scope))
+    gathered.replace_facts(connect_rollouts(facts["chart"], facts["rollout"].values()))
     charts, workloads = facts["chart"], facts["workload"].values()
     gathered.remove_gaps(lambda gap: is_needless(gap, charts, facts["analysis"].values()))
     has_configuration = bool(context.rule_paths.get("configuration"))
     gathered.replace_facts(
-        resolve.resolve_chart_ownership(charts, workloads, context.scope, has_configuration=has_configuration)
+        resolve_chart_ownership(charts, workloads, context.scope, has_configuration=has_configuration)
     )
 
 
@@ -145,11 +154,11 @@ def _resolve_images(context: CollectContext, gathered: EvidenceBuilder) -> None:
     facts = gathered.facts
     if not facts["workload"]:
         return
+    from auditor.collect.resolve.images import connect_images
+
     gaps = list(gathered.gaps)
     read_pipelines = partial(_read_unsupported_pipelines, context, gathered)  # called only if a manifest needs them
-    workloads_and_gaps = list(
-        resolve.connect_images(facts["workload"], facts["job"], gaps, context.scope, read_pipelines)
-    )
+    workloads_and_gaps = list(connect_images(facts["workload"], facts["job"], gaps, context.scope, read_pipelines))
     changed_workloads = dict(item for item in workloads_and_gaps if isinstance(item, tuple))
     if changed_workloads:
         from auditor.collect.resolve.reconciliation.accounting import list_replaced
@@ -235,9 +244,11 @@ def _decide_container_states(gathered: EvidenceBuilder) -> None:
 
 def _with_production_images(context: CollectContext, gathered: EvidenceBuilder) -> CollectContext:
     """Return the context with the images in production, which the collectors of registries read."""
+    from auditor.collect.resolve.images_in_production import production_images
+
     facts = gathered.facts
     workloads = [*facts["workload"].items(), *gathered.live["workload"].items()]
-    images = resolve.production_images(workloads, facts["chart"], facts["job"], gathered.gaps, context.scope)
+    images = production_images(workloads, facts["chart"], facts["job"], gathered.gaps, context.scope)
     return replace(context, images=list(images))
 
 
@@ -252,10 +263,10 @@ def with_attestation_sources(context: CollectContext, tasks: Sequence[Task]) -> 
 # The connections after the last collector
 
 
-def _describe_hosting(plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> resolve.Hosting:
+def _describe_hosting(plan: Plan, context: CollectContext, gathered: EvidenceBuilder) -> Hosting:
     """Return which repositories were read from GitHub, and the remote of each checkout."""
     remotes = {place.name: place.remote for place in context.places}
-    return resolve.Hosting(gathered.hosted_repositories, remotes, not plan.configuration.detects_servers)
+    return Hosting(gathered.hosted_repositories, remotes, not plan.configuration.detects_servers)
 
 
 def _mark_unconfigured_gaps(plan: Plan, gathered: EvidenceBuilder) -> None:
@@ -281,8 +292,10 @@ def _remove_rejected_comparisons(gathered: EvidenceBuilder) -> None:
 def _add_delivery_gaps(gathered: EvidenceBuilder) -> None:
     """Add gaps for the revisions and charts that Argo CD or Flux applies, but that were not read."""
     if gathered.facts["delivery"]:
-        gathered.gaps += resolve.doubt_unread_revisions(gathered.facts)
-        gathered.gaps += resolve.ask_for_unread_charts(gathered.facts)
+        from auditor.collect.resolve.unread_deliveries import ask_for_unread_charts, doubt_unread_revisions
+
+        gathered.gaps += doubt_unread_revisions(gathered.facts)
+        gathered.gaps += ask_for_unread_charts(gathered.facts)
 
 
 def _resolve_analyses(context: CollectContext, gathered: EvidenceBuilder) -> None:
@@ -290,7 +303,9 @@ def _resolve_analyses(context: CollectContext, gathered: EvidenceBuilder) -> Non
     names = _list_repositories(context, gathered)
     for facts in (gathered.facts, gathered.live):
         if facts["analysis"]:
-            gathered.replace_facts(resolve.resolve_analyses(facts["analysis"], facts["analysis_template"], names))
+            from auditor.collect.resolve.analyses import resolve_analyses
+
+            gathered.replace_facts(resolve_analyses(facts["analysis"], facts["analysis_template"], names))
 
 
 def _resolve_bans(context: CollectContext, gathered: EvidenceBuilder) -> None:
@@ -310,15 +325,15 @@ def _resolve_admitted_digests(context: CollectContext, gathered: EvidenceBuilder
         gathered.replace_facts(list(resolve_admitted_digests(gathered.facts, gathered.live, context.scope)))
 
 
-def _resolve_trusts(context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting) -> None:
+def _resolve_trusts(context: CollectContext, gathered: EvidenceBuilder, hosting: Hosting) -> None:
     """Connect cloud trust policies with pipelines. This requests the templates for OIDC subjects from GitHub."""
     facts, names = gathered.facts, _list_repositories(context, gathered)
     has_trusts = bool(facts["federation_trust"])
     if has_trusts:
+        from auditor.collect.resolve.pull_request_trusts import resolve_pull_request_trusts
+
         gathered.replace_facts(
-            resolve.resolve_pull_request_trusts(
-                facts["federation_trust"], facts["pipeline"], list(gathered.gaps), names
-            )
+            resolve_pull_request_trusts(facts["federation_trust"], facts["pipeline"], list(gathered.gaps), names)
         )
     if gathered.hosted_repositories:
         from auditor.collect.subject_templates import add_templates
@@ -326,24 +341,28 @@ def _resolve_trusts(context: CollectContext, gathered: EvidenceBuilder, hosting:
         add_templates(context, gathered)
     if not has_trusts:
         return
-    gathered.replace_facts(resolve.resolve_role_exposures(facts, list(gathered.gaps), hosting, context.scope))
+    from auditor.collect.resolve.role_exposures import resolve_role_exposures
+
+    gathered.replace_facts(resolve_role_exposures(facts, list(gathered.gaps), hosting, context.scope))
     if _has_workflows(gathered):
         from auditor.collect.resolve.role_subjects import resolve_role_subjects
 
-        repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
+        repositories = AuditedRepositories(context, hosting, gathered.sources)
         gathered.replace_facts(resolve_role_subjects(facts, gathered.gaps, repositories, context.scope))
 
 
-def _resolve_handovers(context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting) -> None:
+def _resolve_handovers(context: CollectContext, gathered: EvidenceBuilder, hosting: Hosting) -> None:
     """Follow commits and dispatches into other repositories, and remove the gaps and assumptions that these settle."""
     if not _has_fact_or_gap(gathered, "job"):
         return
-    facts, repositories = gathered.facts, resolve.AuditedRepositories(context, hosting, gathered.sources)
+    from auditor.collect.resolve.handovers import is_refuted, resolve_handovers
+
+    facts, repositories = gathered.facts, AuditedRepositories(context, hosting, gathered.sources)
     gathered.replace_facts(
-        resolve.resolve_handovers(facts, gathered.gaps, repositories, has_workflows=_has_workflows(gathered))
+        resolve_handovers(facts, gathered.gaps, repositories, has_workflows=_has_workflows(gathered))
     )
     gathered.assumed = [
-        assumption for assumption in gathered.assumed if not resolve.is_refuted(assumption, facts, context.scope)
+        assumption for assumption in gathered.assumed if not is_refuted(assumption, facts, context.scope)
     ]
 
 
@@ -351,8 +370,11 @@ def _resolve_workflows(context: CollectContext, gathered: EvidenceBuilder) -> No
     """Find the calls that GitHub rejects, and connect pipelines with attestations, signers and admission policies."""
     facts = gathered.facts
     if _has_workflows(gathered):
-        gathered.replace_facts(resolve.reject_calls(facts["pipeline_file"], facts["branch"]))
-        gathered.replace_facts(resolve.find_unread_attestations(facts, list(gathered.gaps), context.scope))
+        from auditor.collect.resolve.default_permissions import reject_calls
+        from auditor.collect.resolve.unread_attestations import find_unread_attestations
+
+        gathered.replace_facts(reject_calls(facts["pipeline_file"], facts["branch"]))
+        gathered.replace_facts(find_unread_attestations(facts, list(gathered.gaps), context.scope))
     if context.scope.signers and facts["job"]:
         from auditor.collect.resolve.releases.trusted_signers import add_trusted_signers
 
@@ -368,18 +390,24 @@ def _resolve_settings(plan: Plan, context: CollectContext, gathered: EvidenceBui
     """Connect jobs with the gates and branch rules on servers. This requests the settings that jobs use from GitHub."""
     facts = gathered.facts
     if _has_fact_or_gap(gathered, "server_gate"):
-        gathered.gaps, gates = resolve.resolve_server_gates(facts["gate"], facts["server_gate"], gathered.gaps)
+        from auditor.collect.resolve.server_gates import resolve_server_gates
+
+        gathered.gaps, gates = resolve_server_gates(facts["gate"], facts["server_gate"], gathered.gaps)
         gathered.replace_facts(gates)
 
     if facts["federation_trust"]:
+        from auditor.collect.resolve.trusted_branches import resolve_unprotected_branches
+
         names = _list_repositories(context, gathered)
-        gathered.replace_facts(resolve.resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, names))
+        gathered.replace_facts(resolve_unprotected_branches(facts, list(gathered.gaps), context.scope, names))
 
     is_scope_assumed = plan.configuration.detects_servers or "scope.production.namespaces" in list_assumed_keys(
         gathered.assumed
     )
     if is_scope_assumed and _has_gap(gathered, "job", "namespace"):
-        gathered.replace_facts(resolve.mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
+        from auditor.collect.resolve.uncertain_scope import mark_uncertain_scope
+
+        gathered.replace_facts(mark_uncertain_scope(facts, list(gathered.gaps), context.scope))
 
     if gathered.hosted_repositories:
         from auditor.collect import job_settings
@@ -397,14 +425,18 @@ def _resolve_credentials(context: CollectContext, gathered: EvidenceBuilder) -> 
     """Find the jobs that receive credentials for production."""
     if not _has_fact_or_gap(gathered, "job"):
         return
+    from auditor.collect.resolve.production_credentials import join_job_questions, resolve_production_credentials
+    from auditor.collect.resolve.releases.assumed_visibility import assume_visibility
+    from auditor.collect.resolve.separate_roles import assume_separate_roles
+
     facts = gathered.facts
     gathered.replace_facts(
-        resolve.resolve_production_credentials(facts["job"], facts["pipeline"], context.scope, facts["stored_names"])
+        resolve_production_credentials(facts["job"], facts["pipeline"], context.scope, facts["stored_names"])
     )
-    resolve.join_job_questions(gathered.gaps)
+    join_job_questions(gathered.gaps)
     assumptions = [
-        *resolve.assume_separate_roles(facts["job"], facts["stored_names"]),
-        *resolve.assume_visibility(facts["job"], facts["hosted_repository"], facts["attestor"]),
+        *assume_separate_roles(facts["job"], facts["stored_names"]),
+        *assume_visibility(facts["job"], facts["hosted_repository"], facts["attestor"]),
     ]
     gathered.assumed.extend([assumption for assumption in assumptions if assumption not in gathered.assumed])
 
@@ -459,7 +491,7 @@ def _verify_entries(plan: Plan, context: CollectContext, gathered: EvidenceBuild
 def _resolve_services(
     context: CollectContext,
     gathered: EvidenceBuilder,
-    hosting: resolve.Hosting,
+    hosting: Hosting,
     entry_problems: Sequence[Gap | Assumed],
 ) -> None:
     """Add a fact `service` for each repository that reaches production, with the people that a change needs."""
@@ -477,8 +509,10 @@ def _resolve_services(
     if not has_paths and not _has_gap(gathered, *UNREAD_PIPELINES):
         return
 
+    from auditor.collect.resolve.services.counting import resolve_services
+
     audit = _describe_audit(context, gathered, hosting)
-    gathered.replace_facts(resolve.resolve_services(audit))
+    gathered.replace_facts(resolve_services(audit))
     if has_records:
         from auditor.collect.resolve.services.records import mark_outside_changes
 
@@ -503,12 +537,14 @@ def _remove_earlier_services(gathered: EvidenceBuilder) -> None:
     gathered.assumed = [assumption for assumption in gathered.assumed if assumption.code != OTHER_SYSTEM]
 
 
-def _describe_audit(context: CollectContext, gathered: EvidenceBuilder, hosting: resolve.Hosting) -> resolve.Audit:
+def _describe_audit(context: CollectContext, gathered: EvidenceBuilder, hosting: Hosting) -> Audit:
     """Return the input for counting the people of each service."""
+    from auditor.collect.resolve.services.audit import Audit
+
     names = _list_repositories(context, gathered)
     names.update(repository_of(identity) for identity in gathered.facts["job"])
-    repositories = resolve.AuditedRepositories(context, hosting, gathered.sources)
-    return resolve.Audit(
+    repositories = AuditedRepositories(context, hosting, gathered.sources)
+    return Audit(
         gathered.facts,
         gathered.live,
         gathered.gaps,
@@ -529,7 +565,7 @@ def _move_gaps_to_services(gathered: EvidenceBuilder, entry_gaps: Sequence[Gap])
             gathered.replace_facts([(gap.path, service), replace(gap, kind="service.exact")])
 
 
-def _ask_about_uncounted_jobs(audit: resolve.Audit, gathered: EvidenceBuilder) -> None:
+def _ask_about_uncounted_jobs(audit: Audit, gathered: EvidenceBuilder) -> None:
     """Make the number of people uncertain if a job that was not counted may change production."""
     from auditor.collect.resolve.entries.assumptions import ask_about_unlisted_jobs
     from auditor.collect.resolve.services.uncounted import add_question
@@ -614,10 +650,12 @@ def run_collectors(tasks: Sequence[Task], context: CollectContext, gathered: Evi
         gathered.run(task, context)
 
 
-def find_deployed_merges(context: CollectContext, gathered: EvidenceBuilder) -> dict[str, list[DeployedMerges]]:
+def list_deployed_merges(context: CollectContext, gathered: EvidenceBuilder) -> dict[str, list[DeployedMerges]]:
     """Return the pushes that deploy to production, for each repository."""
     if not _has_fact_or_gap(gathered, "job", "pipeline"):
         return {}
+    from auditor.collect.resolve.deployed_merges import find_deployed_merges
+
     jobs = gathered.facts["job"]
     may_deploy_by_push = any(candidates(jobs, "tool", PULLED_IMAGE))  # a platform pulls the pushed image
     if may_deploy_by_push:
@@ -626,7 +664,7 @@ def find_deployed_merges(context: CollectContext, gathered: EvidenceBuilder) -> 
         for job_id, job in _connect_releases(context, gathered).items():
             jobs.discard(job_id)
             jobs.add(job_id, job)
-    return resolve.find_deployed_merges(gathered.facts["pipeline"], jobs, context.scope)
+    return find_deployed_merges(gathered.facts["pipeline"], jobs, context.scope)
 
 
 def read_immutable_releases(context: CollectContext, gathered: EvidenceBuilder) -> None:

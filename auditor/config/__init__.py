@@ -33,7 +33,7 @@ from auditor.config.confirmations import check_confirmations
 from auditor.config.globs import expand_globs
 from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leavers
 from auditor.config.names import check_scope_names
-from auditor.config.scope_merging import complete_scope, declares_stages, merge_production
+from auditor.config.scope_merging import declares_stages
 from auditor.config.services import check_layout, check_named_services, check_services, locate_services
 from auditor.config.tools import ToolFile, read_tools
 from auditor.config.waivers import check_waivers
@@ -69,26 +69,6 @@ from auditor.readers.text import files, redact
 from auditor.readers.text.decode import Mismatch, decode_node
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.yaml import Node, decode_own_file, parse
-
-__all__ = [
-    "EMPTY_IMAGES",
-    "NAME",
-    "NAMES",
-    "OTHER_NAME",
-    "REVIEWS_FOLDER",
-    "Configuration",
-    "SourceEntry",
-    "complete_scope",
-    "declares_stages",
-    "find",
-    "from_sources",
-    "list_review_files",
-    "load",
-    "load_text",
-    "merge_production",
-    "missing_sources",
-    "redact_configuration",
-]
 
 NAME = "auditor.yaml"
 OTHER_NAME = "auditor.yml"

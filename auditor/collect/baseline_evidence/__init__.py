@@ -23,7 +23,8 @@ from auditor.collect.baseline_evidence.document import (
     with_gaps,
 )
 from auditor.collect.runner import EvidenceBuilder, Task
-from auditor.config import Configuration, complete_scope, declares_stages, merge_production
+from auditor.config import Configuration
+from auditor.config.scope_merging import complete_scope, declares_stages, merge_production
 from auditor.errors import ConfigurationError
 from auditor.evidence.compressed import PackedRecords
 from auditor.model.configuration import Scope

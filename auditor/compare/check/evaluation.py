@@ -13,7 +13,8 @@ from auditor.compare.check import entries, missing_files, rules
 from auditor.compare.check.renames import Moves
 from auditor.compare.check.rules import Rules, Side
 from auditor.compare.check.servers import TargetServers
-from auditor.config import Configuration, from_sources, merge_production
+from auditor.config import Configuration, from_sources
+from auditor.config.scope_merging import merge_production
 from auditor.errors import ConfigurationError, PolicyError
 from auditor.model.configuration import Resolved, Scope
 from auditor.model.evidence import Assumed, Evidence

@@ -1,5 +1,1 @@
 """Who gained and lost access between stored runs."""
-
-from auditor.runs.access.timeline import Timeline
-
-__all__ = ["Timeline"]

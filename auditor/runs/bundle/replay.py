@@ -32,8 +32,9 @@ from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor import evidence as documents
-from auditor.collect import job_settings, named_branches, resolve, steps, subject_templates
+from auditor.collect import job_settings, named_branches, steps, subject_templates
 from auditor.collect.access.stored_approvals import restore_approvals, select_approved
+from auditor.collect.resolve.images_in_production import production_images
 from auditor.collect.runner import EvidenceBuilder, create_tasks
 from auditor.config.renames import follow_renames
 from auditor.errors import AuditorError
@@ -212,7 +213,7 @@ def _run_collectors(
             continue
         if "workload" in task.collector.NEEDS:  # the images to look up come from files and clusters
             workloads = [*evidence.workload.items(), *evidence.live.workload.items()]
-            images = resolve.production_images(workloads, evidence.chart, evidence.job, evidence.gaps, evidence.scope)
+            images = production_images(workloads, evidence.chart, evidence.job, evidence.gaps, evidence.scope)
             context = replace(context, scope=evidence.scope, images=list(images))
         replayed.run(task, context)
     return context

@@ -4,9 +4,9 @@ import json
 
 import pytest
 
-from auditor import config
 from auditor.analysis.scope.declared import on_production
 from auditor.collect import defaults
+from auditor.config.scope_merging import merge_production
 from auditor.model.configuration import Production, Scope
 from tests import auditing
 from tests.helpers.workflows import (
@@ -259,9 +259,9 @@ def test_an_excluded_job_with_a_declared_target_stays_production(tmp_path):
 
 def test_one_side_of_a_change_cannot_exclude_a_job():
     excluding = Scope(production=Production(excluded_jobs=["a/b"]))
-    assert config.merge_production(Scope(), Scope()) == Scope()
-    assert not config.merge_production(excluding, Scope()).production.excluded_jobs
-    assert config.merge_production(excluding, excluding).production.excluded_jobs == ["a/b"]
+    assert merge_production(Scope(), Scope()) == Scope()
+    assert not merge_production(excluding, Scope()).production.excluded_jobs
+    assert merge_production(excluding, excluding).production.excluded_jobs == ["a/b"]
 
 
 def test_an_assumption_gives_a_finding_and_its_line_removes_it(tmp_path):

@@ -335,7 +335,8 @@ def trace(auditor, team, **fields):
 
     from auditor import evidence as documents
     from auditor.model.facts.images import Image
-    from auditor.runs.trace import html, trace_image
+    from auditor.runs.trace import html
+    from auditor.runs.trace.image_page import trace_image
 
     evidence = documents.decode(auditor("collect").out.encode())
     [at] = [fact.at for fact in evidence.ci_server.values()]

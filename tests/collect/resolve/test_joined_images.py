@@ -3,7 +3,7 @@
 import pytest
 from msgspec.structs import replace
 
-from auditor.collect.resolve import connect_images
+from auditor.collect.resolve.images import connect_images
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.facts.kubernetes import Workload, WorkloadContainer

@@ -4,7 +4,9 @@ from types import SimpleNamespace
 
 import pytest
 
-from auditor.collect.resolve import charts, connect_charts, deployments_of, resolve_pull_request_trusts
+from auditor.collect.resolve import charts
+from auditor.collect.resolve.charts import connect_charts, deployments_of
+from auditor.collect.resolve.pull_request_trusts import resolve_pull_request_trusts
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.charts import Chart
 from auditor.model.facts.federation import FederationTrust, Pin

@@ -3,7 +3,7 @@
 import msgspec
 import pytest
 
-from auditor.collect.resolve import production_images
+from auditor.collect.resolve.images_in_production import production_images
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.model.facts.charts import Chart, ChartContainer

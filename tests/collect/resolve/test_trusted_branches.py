@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from auditor.collect.resolve import resolve_unprotected_branches
+from auditor.collect.resolve.trusted_branches import resolve_unprotected_branches
 from auditor.model import Gap
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.hosting import HostedRepository

@@ -6,7 +6,7 @@ import msgspec
 import pytest
 import yaml
 
-from auditor.collect.resolve import production_images
+from auditor.collect.resolve.images_in_production import production_images
 from tests import answering, auditing, real
 from tests.collectors.kubernetes.api_server import BASE
 

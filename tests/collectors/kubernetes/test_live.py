@@ -9,7 +9,7 @@ import pytest
 import yaml
 
 from auditor import collectors
-from auditor.collect.resolve import production_images
+from auditor.collect.resolve.images_in_production import production_images
 from auditor.collectors import kubernetes
 from auditor.collectors.kubernetes import resources
 from auditor.collectors.kubernetes.live import api, collecting, login, rights

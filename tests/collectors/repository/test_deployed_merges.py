@@ -4,7 +4,7 @@ import pytest
 from msgspec.structs import replace
 
 from auditor import collectors
-from auditor.collect.resolve import find_deployed_merges
+from auditor.collect.resolve.deployed_merges import find_deployed_merges
 from auditor.collect.runner import EvidenceBuilder, Task
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.configuration import Production, Scope

@@ -2,7 +2,7 @@
 
 from msgspec.structs import replace
 
-from auditor.runs.access import Timeline
+from auditor.runs.access.timeline import Timeline
 
 
 def numbered(reports):

@@ -8,8 +8,9 @@ from msgspec.structs import replace
 from auditor.model import Gap
 from auditor.model.configuration import ServiceEntry
 from auditor.model.facts.services import OtherSystem
-from auditor.runs.trace import find_images, trace_image
 from auditor.runs.trace.html import render
+from auditor.runs.trace.image_page import trace_image
+from auditor.runs.trace.images import find_images
 from tests import auditing
 
 DEPLOYMENT = "my-org/mail#deployments/803"

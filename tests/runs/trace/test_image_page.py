@@ -4,8 +4,9 @@ import msgspec
 import pytest
 
 from auditor.model import Gap
-from auditor.runs.trace import find_images, match_images, trace_image
 from auditor.runs.trace.html import render
+from auditor.runs.trace.image_page import trace_image
+from auditor.runs.trace.images import find_images, match_images
 from tests.runs.trace import images
 
 GOOD = (images.signature(), images.sbom(), images.provenance())

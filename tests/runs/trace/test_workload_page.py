@@ -7,18 +7,13 @@ from pathlib import Path
 import msgspec
 import pytest
 
-from auditor.collect.resolve import production_images
+from auditor.collect.resolve.images_in_production import production_images
 from auditor.evidence.views import evidence_for_origin
 from auditor.model import Gap
-from auditor.runs.trace import (
-    find_images,
-    find_workloads,
-    match_images,
-    match_workloads,
-    suggest_workloads,
-    trace_image,
-    trace_workload,
-)
+from auditor.runs.trace.image_page import trace_image
+from auditor.runs.trace.images import find_images, match_images
+from auditor.runs.trace.workload_page import trace_workload
+from auditor.runs.trace.workloads import find_workloads, match_workloads, suggest_workloads
 from tests import auditing
 
 APP = "default/prod/Rollout/app"

@@ -12,11 +12,12 @@ from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.plans.rule_changes import remove_actor, with_rule
 from auditor.collect.resolve.services.ref_rules import REQUIREMENTS, Refs
-from auditor.collect.resolve.services.refs import ANY_REF, is_accepted, is_pattern
+from auditor.collect.resolve.services.refs import ANY_REF, is_accepted
 from auditor.model.facts import hosting
 from auditor.model.ids import branch_id, id_prefix, join_id
 from auditor.model.place import At
 from auditor.model.setting_change import GithubSetting
+from auditor.readers.text.ref_patterns import is_pattern
 
 _WORKFLOW_PERMISSIONS = "/actions/permissions/workflow"
 _RULE_GAPS = ("branch_rule", "branch.team_approvals", "branch.last_push_approvals")

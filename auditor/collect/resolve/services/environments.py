@@ -12,12 +12,12 @@ from auditor.collect.resolve.hosting import ENVIRONMENTS
 from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.branches import Branches
-from auditor.collect.resolve.services.refs import ANY_REF, is_pattern, of_environment
+from auditor.collect.resolve.services.refs import ANY_REF, of_environment
 from auditor.model.facts.hosting import Environment
 from auditor.model.facts.refs import EnvironmentRefs
 from auditor.model.place import At
 from auditor.model.question import Topic
-from auditor.readers.text.ref_patterns import matches
+from auditor.readers.text.ref_patterns import is_pattern, matches
 
 PROTECTED_BRANCHES = "protected branches"
 _SELECT_HINT = 'In the environment, select "Selected branches and tags", and add the production branches.'

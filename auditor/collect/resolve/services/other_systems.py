@@ -23,7 +23,7 @@ from auditor.analysis.scope.services import (
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.production_jobs import SYSTEM_KEY_HINT, is_system_key, list_changes
 from auditor.collect.resolve.services.records import Records
-from auditor.collect.resolve.services.refs import ANY_REF, is_pattern, of_environment
+from auditor.collect.resolve.services.refs import ANY_REF, of_environment
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
 from auditor.collect.resolve.services.triggers import ON_PUSH, ON_TAG
@@ -36,6 +36,7 @@ from auditor.model.ids import id_prefix, local_name, prefixes
 from auditor.model.place import At
 from auditor.model.question import Assumption, Topic
 from auditor.readers.text.decode import did_you_mean
+from auditor.readers.text.ref_patterns import is_pattern
 from auditor.words import capitalize
 
 OTHER_CI_KEYS = "GitHub tokens in other CI systems"

@@ -11,17 +11,6 @@ from fnmatch import fnmatchcase
 from auditor.readers.text.ref_patterns import compile_pattern, is_pattern
 from auditor.readers.text.text_cache import cache_by_arguments
 
-__all__ = [
-    "ANY_REF",
-    "ANY_TAG",
-    "VERSION_TAGS",
-    "intersect",
-    "is_accepted",
-    "is_pattern",
-    "list_examples",
-    "of_environment",
-]
-
 ANY_REF = "*"
 """Every branch and tag, and the code of every pull request."""
 ANY_TAG = "tag *"

@@ -17,12 +17,13 @@ from auditor.collect.resolve.services.merges.app_rights import AppRights
 from auditor.collect.resolve.services.plans import job_refs
 from auditor.collect.resolve.services.plans.stages import is_for_other_stage
 from auditor.collect.resolve.services.production_jobs import list_changes
-from auditor.collect.resolve.services.refs import ANY_REF, is_pattern
+from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.settings import Settings
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.hosting import Change
 from auditor.model.place import At
 from auditor.model.setting_change import GithubSetting
+from auditor.readers.text.ref_patterns import is_pattern
 
 
 class Repository:

@@ -13,7 +13,7 @@ from auditor.model.report import Report
 from auditor.model.run import Run
 from auditor.reports.access import wording
 from auditor.reports.access.listing import list_access
-from auditor.runs.access import Timeline
+from auditor.runs.access.timeline import Timeline
 from auditor.runs.assessment.access.columns import ACCESS, CHANGES, DECISIONS, LEAVERS, REVIEWS, TABLES
 from auditor.runs.assessment.access.periods import AccessPeriods, to_day
 from auditor.runs.assessment.access.reviews import ReviewLog

@@ -7,7 +7,10 @@ from typing import Any
 
 import msgspec
 
-from auditor.collect import resolve
+from auditor.collect.resolve.audited import AuditedRepositories
+from auditor.collect.resolve.hosting import Hosting
+from auditor.collect.resolve.services.audit import Audit
+from auditor.collect.resolve.services.counting import resolve_services
 from auditor.evidence.consistency import locations
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import Evidence, Gap
@@ -272,10 +275,10 @@ def count_again(evidence: Evidence, **changes: Any) -> tuple[dict[str, Service],
     root = Path("/nonexistent")
     places = [RepositoryRoot(name, root / fact.path, root / fact.path) for name, fact in evidence.repository.items()]
     context = CollectContext(root, evidence.as_of, evidence.scope, places=places)
-    hosting = resolve.Hosting(set(evidence.hosted_repository), {}, True)
-    repositories = resolve.AuditedRepositories(context, hosting, evidence.sources)
+    hosting = Hosting(set(evidence.hosted_repository), {}, True)
+    repositories = AuditedRepositories(context, hosting, evidence.sources)
     names = {name for name, sort in evidence.containers.items() if sort == "repository"} | set(facts["repository"])
-    audit = resolve.Audit(facts, live, changes.get("gaps", evidence.gaps), repositories, names)
-    items = list(resolve.resolve_services(audit))
+    audit = Audit(facts, live, changes.get("gaps", evidence.gaps), repositories, names)
+    items = list(resolve_services(audit))
     services = dict(item for item in items if not isinstance(item, Gap) and isinstance(item[1], Service))
     return services, [item for item in items if isinstance(item, Gap)]
