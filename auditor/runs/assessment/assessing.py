@@ -53,7 +53,8 @@ from auditor.runs.store.origin import find_stray_runs
 
 
 class Options(Struct, frozen=True, kw_only=True):
-    """The requested contents of an assessment."""
+    """The requested contents of an assessment. In a bundle, each option comes from `ExportInputs`, so that
+    `auditor verify` can derive the files again."""
 
     framework: str
     """ID of the edition."""
@@ -65,11 +66,13 @@ class Options(Struct, frozen=True, kw_only=True):
     register: Register | None = None
     """The register of changes in the bundle. Its sample applies to all populations of changes."""
     register_omitted: bool = False
+    """Whether the register was left out, because it contains names."""
     responses: Sequence[ManagementResponse] = ()
     company_controls: Sequence[CompanyControl] = ()
     version: str = __version__
     """Version of `auditor` that the page names as its author."""
     signature: Signature | None = "none"
+    """How the bundle is signed. None for a bundle of a release that does not record it."""
 
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:

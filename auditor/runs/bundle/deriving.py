@@ -5,7 +5,7 @@
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any
+from typing import TYPE_CHECKING
 
 import msgspec
 
@@ -21,6 +21,9 @@ from auditor.runs.bundle import INPUTS
 from auditor.runs.history import Names
 from auditor.runs.history.reading import controls_in, load_runs
 from auditor.runs.store import Store
+
+if TYPE_CHECKING:
+    from auditor.runs.assessment.assessing import Options
 
 type OnUnmatched = Callable[[ManagementResponse], None]
 """Receives each of management's responses that matches no deviation."""
@@ -40,7 +43,7 @@ def assessment_files(
     `store` must contain exactly what the bundle contains, so that both commands get the same files.
     """
     runs = Period.parse(inputs.period).select_runs(store.runs())
-    return assessment.files(store, runs, **_options(inputs, register), on_unmatched=on_unmatched, on_summary=on_summary)
+    return assessment.files(store, runs, _options(inputs, register), on_unmatched, on_summary)
 
 
 def assess(store: Store, inputs: ExportInputs, register: Register | None) -> Assessment:
@@ -48,23 +51,25 @@ def assess(store: Store, inputs: ExportInputs, register: Register | None) -> Ass
     from auditor.runs.assessment import assessing
 
     runs = Period.parse(inputs.period).select_runs(store.runs())
-    return assessing.assess(store, runs, assessing.Options(**_options(inputs, register)))
+    return assessing.assess(store, runs, _options(inputs, register))
 
 
-def _options(inputs: ExportInputs, register: Register | None) -> dict[str, Any]:
-    return {
-        "framework": inputs.framework,
-        "period": inputs.period,
-        "names": Names(inputs.renamed, lambda: inputs.renamed_controls),
-        "sample": inputs.sample,
-        "pseudonyms": inputs.pseudonyms,
-        "register": register,
-        "register_omitted": inputs.register_omitted,
-        "version": inputs.version,
-        "responses": inputs.responses,
-        "company_controls": inputs.company_controls or (),
-        "signature": inputs.signature,
-    }
+def _options(inputs: ExportInputs, register: Register | None) -> Options:
+    from auditor.runs.assessment.assessing import Options
+
+    return Options(
+        framework=inputs.framework,
+        period=inputs.period,
+        names=Names(inputs.renamed, lambda: inputs.renamed_controls),
+        sample=inputs.sample,
+        pseudonyms=inputs.pseudonyms,
+        register=register,
+        register_omitted=inputs.register_omitted,
+        version=inputs.version,
+        responses=inputs.responses,
+        company_controls=inputs.company_controls or (),
+        signature=inputs.signature,
+    )
 
 
 def pack(

@@ -10,6 +10,7 @@ from auditor.model.place import At
 from auditor.model.run import Provenance
 from auditor.readers.text.times import days_before
 from auditor.runs.assessment import files
+from auditor.runs.assessment.assessing import Options
 from auditor.runs.store import NewRun, Store
 from tests.reports import minimal
 from tests.runs.history.keeping import DAY, QUORUM, gate
@@ -74,8 +75,9 @@ class Story:
             self.run(day, status)
         self.run(5, last.pop("status", "pass"), **last)
 
-    def files(self, period="", **options):
-        return files(self.store, self.store.runs(), SOC2, period, **options)
+    def files(self, period="", on_unmatched=lambda _: None, on_summary=lambda _: None, **options):
+        requested = Options(framework=SOC2, period=period, **options)
+        return files(self.store, self.store.runs(), requested, on_unmatched, on_summary)
 
     def deviations(self, **options):
         return rows(self.files(**options)["tables/deviations.csv"])

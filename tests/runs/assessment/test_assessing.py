@@ -13,6 +13,7 @@ from auditor.evidence.upgrade import upgrade
 from auditor.model.configuration import Production, Scope
 from auditor.model.evidence import Assumed
 from auditor.runs.assessment import assessing, files, page, tables, wording
+from auditor.runs.assessment.assessing import Options
 from tests.reports import hostile, minimal
 from tests.runs.assessment.quorum import SOC2, assess, assess_quorum
 from tests.runs.history.keeping import QUORUM, HistoryStore, gate
@@ -165,7 +166,7 @@ def test_names_are_escaped(kept):
     fields = ("organization", "sources", "gaps", "waivers", "containers", "other_namespaces", "unsupported")
     acting = [minimal.changed(result, page="javascript:alert(1)") for result in report.results]
     kept.run("02", *acting, **{name: getattr(report, name) for name in fields})
-    made = files(kept.store, kept.store.runs(), SOC2, "")
+    made = files(kept.store, kept.store.runs(), Options(framework=SOC2))
     page_ = _Tags()
     page_.feed(made["index.html"].decode())
     assert not page_.seen & {"script", "img", "iframe", "b onclick"}
@@ -196,13 +197,15 @@ class _Tags(HTMLParser):
 def test_files_are_reproducible(kept):
     kept.run("02", gate("fail"), gate("unknown", "my-org/app#prod/b"))
     runs = kept.store.runs()
-    assert files(kept.store, runs, SOC2, "") == files(kept.store, runs, SOC2, "")
+    assert files(kept.store, runs, Options(framework=SOC2)) == files(kept.store, runs, Options(framework=SOC2))
 
 
 def test_sheet_describes_its_population(kept):
     """Empty columns are omitted."""
     kept.run("02", gate("fail"), gate("pass", "my-org/app#prod/b"))
-    book = openpyxl.load_workbook(io.BytesIO(files(kept.store, kept.store.runs(), SOC2, "")["evidence.xlsx"]))
+    book = openpyxl.load_workbook(
+        io.BytesIO(files(kept.store, kept.store.runs(), Options(framework=SOC2))["evidence.xlsx"])
+    )
     rows = [[cell for cell in row if cell is not None] for row in book[QUORUM].iter_rows(values_only=True)]
     assert rows[1] == ["Population: counted; evaluated in 1 run, with the complete population."]
     assert rows[4][:3] == ["Result", "Aspect", "Resource"]

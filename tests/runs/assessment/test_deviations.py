@@ -21,6 +21,7 @@ from auditor.model.gap import Gap
 from auditor.model.readings import Coverage, DeploymentRecord, Reading
 from auditor.model.register import RegisterSettings
 from auditor.runs.assessment import columns, files, responses
+from auditor.runs.assessment.assessing import Options
 from auditor.runs.assessment.period import Period as Days
 from auditor.runs.bundle import deriving
 from auditor.runs.register import build_register, storing
@@ -416,7 +417,7 @@ def test_page_shows_that_the_requirement_changed(story):
 @pytest.mark.parametrize(("framework", "is_soc2"), [(SOC2, True), ("iso27001-2022", False)])
 def test_terms_of_soc2_are_used_only_for_soc2(story, framework, is_soc2):
     story.lapse()
-    page = text_of(files(story.store, story.store.runs(), framework, "")["index.html"]).lower()
+    page = text_of(files(story.store, story.store.runs(), Options(framework=framework))["index.html"]).lower()
     assert "at least 1 day" in page
     for term in ("criterion", "criteria", "suitability of design", "operating effectiveness"):
         assert (term in page) == is_soc2
@@ -426,6 +427,6 @@ def test_terms_of_soc2_are_used_only_for_soc2(story, framework, is_soc2):
 def test_response_for_another_framework_is_no_mistake(story):
     story.lapse()
     mistyped, unmatched = replace(RESPONSE, control="duties.quorum", line=8), []
-    options = {"responses": [RESPONSE, mistyped], "on_unmatched": unmatched.append}
-    contents = files(story.store, story.store.runs(), "cra-2024-2847", "", **options)
+    options = {"responses": [RESPONSE, mistyped]}
+    contents = files(story.store, story.store.runs(), Options(framework="cra-2024-2847", **options), unmatched.append)
     assert (rows(contents["tables/deviations.csv"]), unmatched) == ([], [mistyped])

@@ -12,6 +12,7 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import Administrators, ProductionPath, Service
 from auditor.model.question import Assumption, Topic
 from auditor.runs.assessment import files
+from auditor.runs.assessment.assessing import Options
 from auditor.runs.history import Names
 from auditor.runs.store import Store
 from tests.reports import minimal
@@ -136,8 +137,13 @@ def test_the_list_contains_the_deviations_of_the_register(tmp_path):
     register = samples.build(samples.reading(*changes, deployments=[samples.deployment(by=())]))
     response = replace(RESPONSE, control="register", subject="my-org/pay#10", deviation="2026-06-10")
     other_day, unmatched = replace(response, deviation="2026-06-09", line=9), []
-    options = {"register": register, "responses": [response, other_day], "on_unmatched": unmatched.append}
-    contents = files(Store(str(tmp_path / "store")), [], SOC2, "2026-06-01..2026-06-19", **options)
+    options = {"register": register, "responses": [response, other_day]}
+    contents = files(
+        Store(str(tmp_path / "store")),
+        [],
+        Options(framework=SOC2, period="2026-06-01..2026-06-19", **options),
+        unmatched.append,
+    )
     table = rows(contents["tables/deviations.csv"])
     assert [
         (row["Finding no."], row["Requirement"][0], row["Resource"], bool(row["Management's response"]))

@@ -6,6 +6,7 @@ import pytest
 
 from auditor.model.assessment import Sample
 from auditor.runs.assessment import assessing, files, page
+from auditor.runs.assessment.assessing import Options
 from auditor.runs.history import Names
 from auditor.runs.store import Store
 from tests.runs.assessment import quarter
@@ -137,6 +138,6 @@ def test_bypass_with_later_waiver(weeks):
 
 def test_other_frameworks(weeks):
     for framework in ("slsa-1.2", "ssdf-1.1", "cis-sscs-1.0", "pci-4.0.1"):
-        made = files(weeks, weeks.runs()[-1:], framework, "")
+        made = files(weeks, weeks.runs()[-1:], Options(framework=framework))
         assert {"index.html", "evidence.xlsx", "oscal.json"} < made.keys()
         assert any(name.startswith("csv/") for name in made)
