@@ -8,7 +8,7 @@ import re
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping
 from fnmatch import fnmatchcase
-from typing import Any
+from typing import Any, NamedTuple
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -30,69 +30,95 @@ UNKNOWN_TARGET = "job.touches.namespace"
 _WILDCARD = re.compile(r"[*?]")
 
 
+class _Target(NamedTuple):
+    """What one commit changes."""
+
+    touch: Touch
+    gap: Gap | None
+    """Why the target is unknown. None if it is known."""
+    has_manifests: bool
+    """Whether the commit changes audited manifests. Their namespaces count more than a declaration of the job."""
+
+
 def resolve_commit_targets(
     jobs: list[str], facts: Mapping[str, Any], gaps: list[Gap], repositories: AuditedRepositories
 ) -> Iterator[tuple[str, Job] | Gap]:
     """Yield the jobs with the targets of their commits, and a gap for each job with an unknown target."""
-    index = GapIndex(gaps)
-    namespaces = _namespaces_by_file(facts, repositories)
-    manifests = sorted(namespaces)
-    charts = [chart for chart in facts["chart"].values() if chart.production]
-    production_values = sorted({repositories.file_at(path) for chart in charts for path in chart.values})
+    index, finder = GapIndex(gaps), _TargetFinder(facts, repositories)
     for identity in jobs:
-        job, touches = facts["job"][identity], list[Touch]()
-        unknown: Gap | None = None
-        is_settled = bool(job.unlisted)  # an entry of `services` has replaced the unknown target by an empty one
-        has_manifests = False  # their namespaces count more than a declaration of the job
-        for touch in job.touches:
-            resolved = touch
-            for commit in touch.commits:
-                target = repositories.find(commit.repository, identity)
-                folder = target if repositories.is_checked_out(target) else f"*/{target.rpartition('/')[2]}"
-                paths = [f"{folder}/{file}" for file in commit.files]
-                changed = {name for file in _find_changed_manifests(paths, manifests) for name in namespaces[file]}
-                has_manifests |= bool(changed)
-                resolved = _with_target(touch, commit, sorted(changed), repositories.scope)
-                is_open = _is_neutral(resolved) or (is_settled and not list_targets(resolved))
-                if is_open and _select_files(paths, production_values):
-                    resolved = _in_production(resolved, repositories.scope)
-                if _is_neutral(resolved) and changed and not is_settled and _is_for_production(job, repositories.scope):
-                    resolved = replace(resolved, namespace="", production="named")
-                is_possible = resolved.namespace is None or on_production(resolved, repositories.scope)
-                if (
-                    is_possible
-                    and resolved.verb != "observe"
-                    and _is_other_branch(commit, target, facts, repositories.scope)
-                ):
-                    resolved = replace(
-                        resolved, namespace=None, environment="", cluster="", credential="", production=UNSET
-                    )
-                    unknown = _other_branch_gap(identity, touch, target)
-                elif _is_neutral(resolved):
-                    unknown = _unknown_files_gap(identity, touch, target)
-            is_inferred = touch.verb == "observe" != resolved.verb and on_production(resolved, repositories.scope)
-            if is_inferred and (applying := _list_applying_jobs(identity, touch, facts, repositories.scope)):
-                resolved = touch
-                is_approved = any(each.environment or each.gates != job.gates for each in applying)
-                if is_approved and not find_job_declaration(identity, repositories.scope):
-                    reason = "It is unknown whether Argo CD or Flux deploys the commit before a later job applies it."
-                    kind, hint = "job.touches.production", describe_answer(identity)
-                    yield build_gap(
-                        kind, identity, touch.at, reason, hint, "commit.applied-later", hint_type="declaration"
-                    )
-            touches.append(_explain(resolved, touch, repositories.scope))
-        if unknown is not None or all(touch.namespace is not None for touch in touches):
-            index.take(UNKNOWN_TARGET, identity)
-        if is_settled and (unknown is not None or any(on_production(each, repositories.scope) for each in touches)):
-            index.take("job.touches.production", identity)
-            job = replace(job, unlisted=UNSET)
-        if unknown is not None:
-            if not (has_manifests or find_job_declaration(identity, repositories.scope)):
-                hint = f"{unknown.hint} {describe_answer(identity)}"
-                unknown = replace(unknown, hint=hint, hint_type=unknown.hint_type or "declaration")
-            yield unknown
-        yield identity, _with_touches(job, touches, has_manifests=has_manifests)
+        yield from _resolve_job(identity, facts, finder, index, repositories.scope)
     index.remove_taken()
+
+
+def _resolve_job(
+    identity: str, facts: Mapping[str, Any], finder: _TargetFinder, index: GapIndex, scope: Scope
+) -> Iterator[tuple[str, Job] | Gap]:
+    """Yield a job with its targets and new gaps, and mark the gaps in `index` that these replace."""
+    job, touches, targets = facts["job"][identity], list[Touch](), list[_Target]()
+    for touch in job.touches:
+        own = [finder.find(identity, job, touch, commit) for commit in touch.commits]
+        targets += own
+        resolved = own[-1].touch if own else touch
+        # Only the files suggest that this commit deploys. It may just record the images that a later job applies.
+        is_inferred = touch.verb == "observe" != resolved.verb and on_production(resolved, scope)
+        if is_inferred and (applying := _list_applying_jobs(identity, touch, facts, scope)):
+            resolved = touch
+            has_own_approval = any(each.environment or each.gates != job.gates for each in applying)
+            if has_own_approval and not find_job_declaration(identity, scope):  # the commit could bypass it
+                yield _applied_later_gap(identity, touch)
+        touches.append(_explain(resolved, touch, scope))
+
+    unknown = next((target.gap for target in reversed(targets) if target.gap is not None), None)
+    has_manifests = any(target.has_manifests for target in targets)
+    if unknown is not None or all(touch.namespace is not None for touch in touches):
+        index.take(UNKNOWN_TARGET, identity)  # the gap of the collector is settled, or `unknown` replaces it
+    if job.unlisted and (unknown is not None or any(on_production(each, scope) for each in touches)):
+        index.take("job.touches.production", identity)  # the files outrank an entry of `services` that omits the job
+        job = replace(job, unlisted=UNSET)
+    if unknown is not None:
+        if not (has_manifests or find_job_declaration(identity, scope)):
+            hint = f"{unknown.hint} {describe_answer(identity)}"
+            unknown = replace(unknown, hint=hint, hint_type=unknown.hint_type or "declaration")
+        yield unknown
+    yield identity, _with_touches(job, touches, has_manifests=has_manifests)
+
+
+class _TargetFinder:
+    """Compares the files of commits with the audited manifests and charts."""
+
+    def __init__(self, facts: Mapping[str, Any], repositories: AuditedRepositories) -> None:
+        self._facts, self._repositories = facts, repositories
+        self._namespaces = _namespaces_by_file(facts, repositories)
+        self._manifests = sorted(self._namespaces)
+        charts = [chart for chart in facts["chart"].values() if chart.production]
+        self._production_values = sorted({repositories.file_at(path) for chart in charts for path in chart.values})
+
+    def find(self, identity: str, job: Job, touch: Touch, commit: Commit) -> _Target:
+        """Return the target of one commit of a job."""
+        repositories, scope = self._repositories, self._repositories.scope
+        repository = repositories.find(commit.repository, identity)
+        folder = repository if repositories.is_checked_out(repository) else f"*/{repository.rpartition('/')[2]}"
+        paths = [f"{folder}/{file}" for file in commit.files]
+        changed = {name for file in _find_changed_manifests(paths, self._manifests) for name in self._namespaces[file]}
+
+        # The first of these that shows a target decides: manifests and paths, the values of charts, and the job.
+        resolved = _with_target(touch, commit, sorted(changed), scope)
+        # For an unlisted job, the entry of `services` has replaced the unknown target by an empty one.
+        is_open = _is_neutral(resolved) or (job.unlisted and not list_targets(resolved))
+        if is_open and _select_files(paths, self._production_values):
+            resolved = _in_production(resolved, scope)
+        if _is_neutral(resolved) and changed and not job.unlisted and _is_for_production(job, scope):
+            resolved = replace(resolved, namespace="", production="named")
+
+        # Even the files of production are not deployed if the commit goes to a branch that nothing reads.
+        may_change_production = resolved.verb != "observe" and (
+            resolved.namespace is None or on_production(resolved, scope)
+        )
+        if may_change_production and _is_other_branch(commit, repository, self._facts, scope):
+            resolved = replace(resolved, namespace=None, environment="", cluster="", credential="", production=UNSET)
+            return _Target(resolved, _other_branch_gap(identity, touch, repository), bool(changed))
+        gap = _unknown_files_gap(identity, touch, repository) if _is_neutral(resolved) else None
+        return _Target(resolved, gap, bool(changed))
 
 
 def _with_touches(job: Job, touches: list[Touch], *, has_manifests: bool) -> Job:
@@ -164,16 +190,19 @@ def _select_files(patterns: list[str], files: list[str]) -> list[str]:
 
 
 def _with_target(touch: Touch, commit: Commit, namespaces: list[str], scope: Scope) -> Touch:
-    """Return a change with the namespace or the configured environment that its files belong to."""
+    """Return a change with the namespace or the configured environment that its files belong to. `namespaces`: those of
+    the workloads in these files. The first case that applies decides."""
     deployed = replace(touch, verb="deploy") if touch.verb == "observe" else touch
     production = [name for name in namespaces if matches_any(scope.production.namespaces, name)]
     if production and not names_other_environment(commit.branch):  # the workloads are those of the default branch
         environment = "" if names_other_environment(touch.environment) else touch.environment
         return replace(deployed, namespace=production[0], environment=environment)
+    # The workloads of another stage refute a guess, but not a declared or named target.
     if touch.production == "assumed" and namespaces and all(map(names_other_environment, namespaces)):
         return replace(deployed, namespace=namespaces[0], production=UNSET)
     if on_production(touch, scope) or names_other_environment(touch.environment):
         return replace(deployed, namespace="")
+    # A folder, file or branch can have the name of a production environment, cluster or namespace.
     parts = [part for path in (*commit.files, commit.branch) for part in path.split("/")]
     for name in [*parts, *(posixpath.splitext(part)[0] for part in parts)]:
         for declared in (replace(touch, namespace="", environment=name), replace(touch, namespace="", cluster=name)):
@@ -181,6 +210,7 @@ def _with_target(touch: Touch, commit: Commit, namespaces: list[str], scope: Sco
                 return replace(declared, verb=deployed.verb)
         if matches_any(scope.production.namespaces, name):
             return replace(deployed, namespace=name)
+    # A namespace that names no stage can be production, so the target then stays unknown.
     if namespaces and not names_production(touch.environment) and all(map(names_other_environment, namespaces)):
         return replace(deployed, namespace=namespaces[0])
     return replace(deployed, namespace=None) if namespaces else touch
@@ -219,6 +249,12 @@ def _is_other_branch(commit: Commit, target: str, facts: Mapping[str, Any], scop
 
 def _names_environment(name: str) -> bool:
     return names_production(name) or names_other_environment(name)
+
+
+def _applied_later_gap(job: str, touch: Touch) -> Gap:
+    reason = "It is unknown whether Argo CD or Flux deploys the commit before a later job applies it."
+    kind, hint = "job.touches.production", describe_answer(job)
+    return build_gap(kind, job, touch.at, reason, hint, "commit.applied-later", hint_type="declaration")
 
 
 def _other_branch_gap(job: str, touch: Touch, target: str) -> Gap:

@@ -71,67 +71,81 @@ def resolve_dispatches(
     senders: list[str], facts: Mapping[str, Any], gaps: list[Gap], repositories: AuditedRepositories
 ) -> Iterator[tuple[str, Job | Pipeline] | Gap]:
     """Yield the receiving pipelines and their jobs, and the senders whose dispatch cannot be followed."""
-    workflows = _Workflows(facts, gaps, repositories)
-    deploying = {
-        repository_of(identity)
-        for identity, job in facts["job"].items()
-        if any(touch.verb == "deploy" and on_production(touch, repositories.scope) for touch in job.touches or ())
-    }
-    deploying.update(
-        repository_of(identity)
-        for identity in senders
-        if any(touch.production for touch in facts["job"][identity].dispatch_targets or ())
-        and not any(workflows.has_receivers(identity, each) for each in facts["job"][identity].dispatches)
-    )
+    workflows, scope = _Workflows(facts, gaps, repositories), repositories.scope
+    deploying = _list_deploying_repositories(senders, facts["job"], workflows, scope)
     for identity in senders:
-        job = facts["job"][identity]
-        unknown = [problem for dispatch in job.dispatches if (problem := workflows.follow(identity, job, dispatch))]
         has_deployment = repository_of(identity) in deploying
-        targets = {touch.at: touch for touch in job.dispatch_targets or () if touch.production}
-        if not unknown and _lacks_effect(identity, job, workflows, repositories.scope):
-            reason = "`services` lists the job, but the workflow that it starts shows no change of production."
-            touch = _declare_dispatch(job.dispatches[-1])
-            hint = "List the job that makes the change."
-            cause = build_gap("", identity, touch.at, reason, hint, "dispatch.no-effect")
-            yield from _assume_deployment(identity, job, touch, cause)
-            continue
-        if has_deployment and not targets:
-            unknown = [problem for problem in unknown if not _starts_side_work(job, problem[0])]
-        if not unknown or job.touches is None or any(touch.tool.endswith("_dispatch") for touch in job.touches):
-            continue
-        dispatch, cause = min(unknown, key=lambda problem: problem[0].at not in targets)
-        is_unread = not workflows.has_receivers(identity, dispatch)
-        if is_unread and is_unlisted(identity, repositories.scope):
-            others = (facts["job"][name] for name in workflows.list_listed_jobs(identity))
-            if not _has_production_access(job, others, repositories.scope):
-                yield from _settle_dispatches(identity, job, [each[0] for each in unknown], repositories.scope)
-                continue
-        if has_deployment and is_unread and not (targets or job.touches) and job.product == "GitHub Actions":
-            hint = f"{cause.hint} {describe_answer(identity)}"
-            cause = replace(cause, hint=hint, hint_type=cause.hint_type or "declaration")
-        if is_unread and is_in_entry(identity, repositories.scope) and not list_changes(job, repositories.scope):
-            touch = replace(targets.get(dispatch.at) or _declare_dispatch(dispatch), production="declared")
-            yield from _assume_deployment(identity, job, touch, cause)
-        elif dispatch.at in targets and is_unread:
-            yield from _assume_deployment(identity, job, targets[dispatch.at], cause)
-        elif has_deployment and not any(_suggests_deployment(job, each[0]) for each in unknown):
-            yield replace(cause, kind="job.touches.production")
-        else:
-            is_evaluated = any(
-                each.namespace is None or on_production(each, repositories.scope) for each in job.touches
-            )
-            yield from _mark_unknown(identity, job, dispatch, cause, is_question=has_deployment and not is_evaluated)
+        yield from _resolve_sender(identity, facts["job"][identity], workflows, scope, has_deployment=has_deployment)
+    # A receiver can have several senders, so it is updated only after all of them were followed.
     for receiver, links in workflows.links.items():
         yield from workflows.add_starts(receiver)
-        for identity in workflows.jobs.get(receiver, ()):
-            job = facts["job"][identity]
-            touches = [
-                replace(touch, images=[_trace_image(image, links, facts) for image in touch.images])
-                for touch in job.touches or ()
-            ]
-            if touches != (job.touches or []):
-                inputs = [traced for each in job.inputs or () for traced in _trace_input(each, touches, links)]
-                yield identity, replace(job, touches=touches, inputs=inputs or job.inputs)
+        yield from _trace_received_images(workflows.jobs.get(receiver, ()), links, facts)
+
+
+def _list_deploying_repositories(
+    senders: list[str], jobs: Mapping[str, Job], workflows: _Workflows, scope: Scope
+) -> set[str]:
+    """Return the repositories that deploy to production: with a job, or with an unread workflow named after it."""
+    deploying = {
+        repository_of(identity)
+        for identity, job in jobs.items()
+        if any(touch.verb == "deploy" and on_production(touch, scope) for touch in job.touches or ())
+    }
+    for identity in senders:
+        job = jobs[identity]
+        is_for_production = any(touch.production for touch in job.dispatch_targets or ())
+        if is_for_production and not any(workflows.has_receivers(identity, each) for each in job.dispatches):
+            deploying.add(repository_of(identity))
+    return deploying
+
+
+def _resolve_sender(
+    identity: str, job: Job, workflows: _Workflows, scope: Scope, *, has_deployment: bool
+) -> Iterator[tuple[str, Job] | Gap]:
+    """Follow the dispatches of a job, and yield what those with an unknown effect mean for it.
+
+    `has_deployment`: whether its repository is known to deploy to production. A further dispatch is then less likely to
+    be a deployment, so it gets a question instead of making the changes of the job unknown.
+    """
+    unknown = [problem for dispatch in job.dispatches if (problem := workflows.follow(identity, job, dispatch))]
+    if not unknown and _lacks_effect(identity, job, workflows, scope):
+        reason = "`services` lists the job, but the workflow that it starts shows no change of production."
+        touch = _declare_dispatch(job.dispatches[-1])
+        cause = build_gap("", identity, touch.at, reason, "List the job that makes the change.", "dispatch.no-effect")
+        yield from _assume_deployment(identity, job, touch, cause)
+        return
+
+    targets = {touch.at: touch for touch in job.dispatch_targets or () if touch.production}
+    if has_deployment and not targets:
+        unknown = [(dispatch, cause) for dispatch, cause in unknown if not _starts_side_work(job, dispatch)]
+    # A further gap adds nothing if the changes of the job are unknown, or already contain a dispatch.
+    if not unknown or job.touches is None or any(touch.tool.endswith("_dispatch") for touch in job.touches):
+        return
+    dispatches = [dispatch for dispatch, _ in unknown]
+    dispatch, cause = min(unknown, key=lambda problem: problem[0].at not in targets)  # one for production comes first
+
+    # Without the receiving workflow, `services` decides, and then the names around the dispatch.
+    if not workflows.has_receivers(identity, dispatch):
+        if is_unlisted(identity, scope) and not _has_production_access(
+            job, workflows.list_listed_jobs(identity), scope
+        ):
+            yield from _settle_dispatches(identity, job, dispatches, scope)
+            return
+        if has_deployment and not (targets or job.touches) and job.product == "GitHub Actions":
+            hint = f"{cause.hint} {describe_answer(identity)}"
+            cause = replace(cause, hint=hint, hint_type=cause.hint_type or "declaration")
+        deployment = targets.get(dispatch.at)
+        if is_in_entry(identity, scope) and not list_changes(job, scope):  # the entry can only mean this dispatch
+            deployment = replace(deployment or _declare_dispatch(dispatch), production="declared")
+        if deployment is not None:
+            yield from _assume_deployment(identity, job, deployment, cause)
+            return
+
+    if has_deployment and not any(_suggests_deployment(job, each) for each in dispatches):
+        yield replace(cause, kind="job.touches.production")
+    else:
+        is_evaluated = any(each.namespace is None or on_production(each, scope) for each in job.touches)
+        yield from _mark_unknown(identity, job, dispatch, cause, is_question=has_deployment and not is_evaluated)
 
 
 class _Workflows:
@@ -168,15 +182,22 @@ class _Workflows:
             self.links.setdefault(name, []).append(_Link(sender, job, dispatch))
         if names_other_environment(dispatch.environment or job.environment):
             return None
-        if not matches and {touch.production for touch in job.dispatch_targets or () if touch.at == dispatch.at} == {
-            UNSET
-        }:
-            return None
+        targets = [touch for touch in job.dispatch_targets or () if touch.at == dispatch.at]
+        if not matches and targets and all(touch.production is UNSET for touch in targets):
+            return None  # the workflow was not read, but the names or `auditor.yaml` show another stage
+        cause = self._explain_unknown(sender, dispatch, target, matches)
+        return None if cause is None else (dispatch, cause)
+
+    def _explain_unknown(
+        self, sender: str, dispatch: Dispatch, target: str, matches: Mapping[str, bool | None]
+    ) -> Gap | None:
+        """Return why it is unknown what a dispatch starts, None if it is known. `matches`: the result of `receives` for
+        each pipeline of the repository `target`."""
         selected = self._repositories.scope.production.repositories
         explain = partial(build_gap, "", sender, dispatch.at, values=(target,))
         if "$" in target:
             reason = "The job starts a workflow in a repository that a variable names."
-            return dispatch, explain(reason, "Write the name of the repository into the pipeline.", "dispatch.variable")
+            return explain(reason, "Write the name of the repository into the pipeline.", "dispatch.variable")
         reason = f"The job starts a workflow in {target}, which may deploy"
         if not matches:
             hint = (
@@ -184,30 +205,30 @@ class _Workflows:
                 "below `sources` in auditor.yaml."
             )
             reason += ", but the workflows of that repository were not read."
-            return dispatch, explain(reason, hint, "dispatch.unread-repository", hint_type="source")
+            return explain(reason, hint, "dispatch.unread-repository", hint_type="source")
         if selected and not matches_any(selected, target):
             hint = f"Add {target} to `scope.production.repositories`."
-            return dispatch, explain(f"{reason}, but is not evaluated.", hint, "dispatch.out-of-scope")
+            return explain(f"{reason}, but is not evaluated.", hint, "dispatch.out-of-scope")
         if (unread := self._unread.get(target)) is not None:
             reason += f": {unread.reason}"
-            return dispatch, explain(reason, unread.hint, derived=True, **inherit_cause(unread, target))
+            return explain(reason, unread.hint, derived=True, **inherit_cause(unread, target))
         possible = [name for name, match in matches.items() if match is None and self._deploying_jobs(name)]
         if possible and True not in matches.values():
             reason = f"It is unknown whether the job starts `{possible[0]}`, which may change production."
             hint = "Write the event type or the file name of the workflow into the step."
-            return dispatch, explain(reason, hint, "dispatch.unknown-receiver", values=(possible[0],))
+            return explain(reason, hint, "dispatch.unknown-receiver", values=(possible[0],))
         return None
 
     def has_receivers(self, sender: str, dispatch: Dispatch) -> bool:
         """Return whether the workflows of the receiving repository were read."""
         return self._repositories.find(dispatch.repository, sender) in self._pipelines
 
-    def list_listed_jobs(self, sender: str) -> list[str]:
-        """Return the jobs in the repository of a job that `auditor.yaml` lists as production."""
-        own = (
-            name for pipeline in self._pipelines.get(repository_of(sender), ()) for name in self.jobs.get(pipeline, ())
-        )
-        return [name for name in own if find_job_declaration(name, self._repositories.scope) == "production"]
+    def list_listed_jobs(self, sender: str) -> Iterator[Job]:
+        """Yield the jobs in the repository of a job that `auditor.yaml` lists as production."""
+        for pipeline in self._pipelines.get(repository_of(sender), ()):
+            for name in self.jobs.get(pipeline, ()):
+                if find_job_declaration(name, self._repositories.scope) == "production":
+                    yield self._facts["job"][name]
 
     def starts_deployment(self, sender: str) -> bool:
         """Return whether a job that was followed starts a job that may change production."""
@@ -235,7 +256,8 @@ class _Workflows:
             gap = self._find_start_gap(receiver, link) if set(causes) - {"manual"} else None
             # If trusted code sends it, such a dispatch changes only who can start the pipeline.
             is_known = gap is None or set(causes) <= {"manual", "push", "schedule", "tag"}
-            unknown += [replace(gap, kind="pipeline.starts.sender") if is_known else gap] if gap is not None else []
+            if gap is not None:
+                unknown.append(replace(gap, kind="pipeline.starts.sender") if is_known else gap)
             for cause in causes:
                 start = Start(
                     cause="manual" if cause == "manual" else "dispatch" if is_known else None,
@@ -245,34 +267,34 @@ class _Workflows:
                     at=link.dispatch.at,
                 )
                 starts.setdefault((start.cause, start.event, link.sender, cause, start.at.source, start.at.line), start)
+        # The known senders replace the trigger that stands for any sender of this event.
         named = {start.event for start in starts.values() if start.cause == "dispatch"}
         kept = [start for start in pipeline.starts or () if start.cause != "dispatch" or start.event not in named]
-        yield from {gap.kind: gap for gap in reversed(unknown)}.values()
+        yield from {gap.kind: gap for gap in reversed(unknown)}.values()  # the first gap of each kind
         yield receiver, replace(pipeline, starts=[*kept, *(start for start in starts.values() if start not in kept)])
 
     def _production_links(self, receiver: str) -> list[_Link]:
         """Return the dispatches that start a pipeline without an approval, except those that select one of its other
         environments."""
-        targets = {
-            name
-            for job in self._jobs_of(receiver)
-            for name in (
-                job.environment,
-                *(n for touch in job.touches or () for n in (touch.environment, touch.namespace)),
-            )
-        }
+        targets: set[str | None] = set()
+        for job in self._jobs_of(receiver):
+            targets.add(job.environment)
+            targets.update(name for touch in job.touches or () for name in (touch.environment, touch.namespace))
+        # An option of a manual run avoids production only if it does so for each deploying job.
         options = [set(job.other_options or ()) for job in self._deploying_jobs(receiver)]
         other_options = set.intersection(*options) if options else set()
-        return [
-            link
-            for link in self.links.get(receiver, ())
-            if not (link.dispatch.event == "workflow_dispatch" and link.dispatch.environment in other_options)
-            and not (
-                names_other_environment(link.dispatch.environment)
-                and any(link.dispatch.environment in name for name in targets if name)
-            )
-            and all(gate.endswith(PULL_REQUEST) for gate in link.job.gates or ())
-        ]
+
+        def selects_other_environment(dispatch: Dispatch) -> bool:
+            selected = dispatch.environment
+            if dispatch.event == "workflow_dispatch" and selected in other_options:
+                return True
+            return names_other_environment(selected) and any(selected in name for name in targets if name)
+
+        def has_gate(job: Job) -> bool:
+            return not all(gate.endswith(PULL_REQUEST) for gate in job.gates or ())
+
+        links = self.links.get(receiver, ())
+        return [link for link in links if not selects_other_environment(link.dispatch) and not has_gate(link.job)]
 
     def _find_causes(self, link: _Link, seen: set[str]) -> list[str]:
         """Return the events that start a sender, also through other dispatches. Adds the visited pipelines to `seen`."""
@@ -430,6 +452,21 @@ def _mark_unknown(
         yield replace(cause, kind="job.gates")
     yield identity, replace(job, touches=job.touches if is_question else [*(job.touches or ()), touch], unread=unread)
     yield replace(cause, kind="job.touches.production" if is_question else UNKNOWN_TARGET)
+
+
+def _trace_received_images(
+    jobs: Iterable[str], links: list[_Link], facts: Mapping[str, Any]
+) -> Iterator[tuple[str, Job]]:
+    """Yield the jobs of a receiver that deploy an image from a dispatch, with the origin that it has in the senders."""
+    for identity in jobs:
+        job = facts["job"][identity]
+        touches = [
+            replace(touch, images=[_trace_image(image, links, facts) for image in touch.images])
+            for touch in job.touches or ()
+        ]
+        if touches != (job.touches or []):
+            inputs = [traced for each in job.inputs or () for traced in _trace_input(each, touches, links)]
+            yield identity, replace(job, touches=touches, inputs=inputs or job.inputs)
 
 
 def _trace_image(image: ImageSetting, links: list[_Link], facts: Mapping[str, Any]) -> ImageSetting:
