@@ -6,13 +6,13 @@ engine returns.
 """
 
 import json
-from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
+from collections.abc import Collection, Iterable, Iterator, Mapping
 
 from auditor.errors import AuditorError, EngineError, LintError, PolicyError
 from auditor.policy.engine import QueryFailure
 from auditor.policy.engine.embedded import EmbeddedEngine, open_embedded
-from auditor.policy.lint.calls import check_calls, patterns, review
-from auditor.policy.lint.controls import EvidencePaths, check_evidence, check_exports, check_parameters, known_names
+from auditor.policy.lint.calls import check_calls, patterns
+from auditor.policy.lint.controls import check_evidence, check_exports, check_parameters
 from auditor.policy.lint.program import (
     Program,
     check_imports,
@@ -26,9 +26,6 @@ from auditor.policy.lint.text import check_text
 from auditor.policy.lint.tree import KNOWN, Module, literal_part, parse, uses
 from auditor.policy.metadata.annotations import package_of
 
-__all__ = ["EvidencePaths", "known_names", "lint", "review_ascii"]
-
-type Ours = Collection[str] | Callable[[str], bool] | None
 _UNEXPECTED_TREE = (RecursionError, LookupError, TypeError, ValueError, AttributeError)
 _UNREADABLE = "the file contains syntax that this check cannot parse. Use simpler syntax"
 
@@ -36,21 +33,21 @@ _UNREADABLE = "the file contains syntax that this check cannot parse. Use simple
 def lint(
     modules: Mapping[str, str],
     *,
-    ours: Ours = None,
+    ours: Collection[str] | None = None,
     known: Collection[str] = (),
-    inputs: Collection[str] | EvidencePaths | None = None,
+    inputs: Collection[str] | None = None,
     parameters: Mapping[str, Collection[str]] | None = None,
 ) -> list[LintError]:
     """Return all findings, sorted by file and location. `modules` maps the paths of all modules, built-in ones and
     those of the user, to source text. Raises EngineError if the engine is not available.
 
-    `ours`: paths of the built-in modules, or a function that recognizes them. None stands for all. Other modules cannot
+    `ours`: paths of the built-in modules. None stands for all. Other modules cannot
     extend their packages.
 
     `known`: paths of modules that are not checked, but to which others can refer. Only the ones that they use are
     parsed.
 
-    `inputs`: the names that `input` contains, or a function that checks paths below `input`, such as `known_names`.
+    `inputs`: the names that `input` contains.
 
     `parameters`: control ID -> parameters in its METADATA.
     """
@@ -61,13 +58,12 @@ def lint(
     needed = _needed_modules(packages, checked_modules) if packages else []
     parsed = _parse_modules(engine, {path: modules[path] for path in needed}, findings) + checked_modules
     program = Program(parsed)
-    is_ours = _predicate(ours)
-    evidence = inputs if inputs is None or callable(inputs) else known_names(inputs)
-    built_in_packages = {module.package for module in parsed if is_ours(module.path)}
-    built_in_packages |= {package for path, package in packages.items() if is_ours(path)}
+    ours = modules.keys() if ours is None else ours
+    built_in_packages = {module.package for module in parsed if module.path in ours}
+    built_in_packages |= {package for path, package in packages.items() if path in ours}
     for module in checked_modules:
         findings += _collect_findings(
-            module, _check_module(program, module, built_in_packages, evidence, ours=is_ours(module.path))
+            module, _check_module(program, module, built_in_packages, inputs, ours=module.path in ours)
         )
     for checks in (
         check_names(program),
@@ -77,19 +73,6 @@ def lint(
         findings += _collect_findings(checked_modules[0], checks) if checked_modules else []
     findings += _patterns(engine, checked_modules)
     return sorted((finding for finding in _without_duplicates(findings) if finding.path not in known), key=_sort_key)
-
-
-def review_ascii(modules: Mapping[str, str]) -> list[LintError]:
-    """Return the calls that are correct only for ASCII text (S11). They are notes for a reviewer and not findings."""
-    parse_findings: list[LintError] = []
-    return sorted(
-        (
-            note
-            for module in _parse_modules(open_embedded(), modules, parse_findings)
-            for note in _collect_findings(module, review(module))
-        ),
-        key=_sort_key,
-    )
 
 
 def _needed_modules(packages: Mapping[str, tuple[str, ...]], modules: list[Module]) -> list[str]:
@@ -112,7 +95,7 @@ def _check_module(
     program: Program,
     module: Module,
     built_in_packages: set[tuple[str, ...]],
-    evidence: EvidencePaths | None,
+    inputs: Collection[str] | None,
     *,
     ours: bool,
 ) -> Iterator[LintError]:
@@ -128,8 +111,8 @@ def _check_module(
     yield from check_calls(module, program.functions)
     yield from check_references(program, module)
     yield from check_exports(program, module)
-    if evidence is not None:
-        yield from check_evidence(module, evidence)
+    if inputs is not None:
+        yield from check_evidence(module, inputs)
 
 
 def _parse_modules(engine: EmbeddedEngine, modules: Mapping[str, str], all_findings: list[LintError]) -> list[Module]:
@@ -190,12 +173,6 @@ def _patterns(engine: EmbeddedEngine, modules: list[Module]) -> list[LintError]:
 
 def _message(error: AuditorError) -> str:
     return error.message if isinstance(error, PolicyError) else str(error)
-
-
-def _predicate(ours: Ours) -> Callable[[str], bool]:
-    if ours is None:
-        return lambda _: True
-    return ours if callable(ours) else ours.__contains__
 
 
 def _without_duplicates(findings: Iterable[LintError]) -> list[LintError]:

@@ -19,7 +19,6 @@ PATTERN_ARGUMENT = {
     "regex.template_match": 0,
     "regex.globs_match": 0,
 }
-_REVIEWED = frozenset({"upper", "substring", "strings.reverse"})
 _VERB = re.compile(r"%(.?)", re.DOTALL)
 _CONSTANTS = frozenset(
     {"String", "RawString", "Number", "Bool", "Null", "Array", "Object", "Set", "ArrayCompr", "ObjectCompr", "SetCompr"}
@@ -45,17 +44,6 @@ def check_calls(module: Module, functions: AbstractSet[tuple[str, ...]]) -> Iter
             yield from _pattern(module, use)
     if any(kind == "ArithExpr" for kind, _ in module.nodes):
         yield from _division(module, module.tree["rules"], rounded=False)
-
-
-def review(module: Module) -> Iterator[LintError]:
-    """Yield the calls that are correct only for ASCII text (S11)."""
-    for use in module.references:
-        if use.arguments is not None and use.name in _REVIEWED:
-            yield module.finding(
-                use.start,
-                "S11",
-                f"`{use.name}` is safe for ASCII text only. For other text, compute the value in the collector",
-            )
 
 
 def patterns(module: Module) -> Iterator[tuple[str, int]]:

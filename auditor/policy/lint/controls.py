@@ -1,6 +1,6 @@
 """Check the rules of a control, and the parameters and evidence that it reads."""
 
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 
 from auditor.errors import LintError
 from auditor.policy.fold import FAILURE_KEYS, OPTIONAL_KEYS
@@ -9,7 +9,6 @@ from auditor.policy.lint.tree import Module, Rule, literal_part, split
 from auditor.words import join_quoted
 
 EXPORTED = frozenset({"subjects", "failures"})
-type EvidencePaths = Callable[[tuple[str, ...]], str]
 
 
 def is_control(module: Module) -> bool:
@@ -65,24 +64,16 @@ def _failure(module: Module, rule: Rule) -> Iterator[LintError]:
         )
 
 
-def known_names(names: Collection[str]) -> EvidencePaths:
-    """Return a function that checks a path below `input`. It returns an error message, or "" if the first name is
-    known."""
-
-    def check(path: tuple[str, ...]) -> str:
-        if not path:
-            return "`input` must be followed by a fact type: `input.KIND`"
-        return "" if path[0] in names else f"there is no fact type `{path[0]}`. Known types: {', '.join(sorted(names))}"
-
-    return check
-
-
-def check_evidence(module: Module, evidence: EvidencePaths) -> Iterator[LintError]:
-    """Check the literal part of all paths below `input`. Tests are not checked, because they define their own input."""
+def check_evidence(module: Module, names: Collection[str]) -> Iterator[LintError]:
+    """Check that each path below `input` starts with one of these names. Tests define their own input."""
     if module.test:
         return
-    for use in module.references:
-        if use.root == "input" and (message := evidence(literal_part(use.path))):
+    for use in (use for use in module.references if use.root == "input"):
+        path = literal_part(use.path)
+        if not path:
+            yield module.finding(use.start, "evidence", "`input` must be followed by a fact type: `input.KIND`")
+        elif path[0] not in names:
+            message = f"there is no fact type `{path[0]}`. Known types: {', '.join(sorted(names))}"
             yield module.finding(use.start, "evidence", message)
 
 

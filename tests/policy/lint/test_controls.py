@@ -2,7 +2,7 @@
 
 import pytest
 
-from auditor.policy.lint import known_names, lint, review_ascii
+from auditor.policy.lint import lint
 from tests.policy.engines import NAMED, control
 
 PATH = "policies/controls/t/named.rego"
@@ -72,7 +72,6 @@ def test_evidence(expression: str, complaint: str) -> None:
     """Each path below `input` begins with a name that evidence has; the whole of it is read nowhere."""
     source = control("named", f"failures contains x if x := {expression}")
     got = messages(source, inputs={"thing"})
-    assert got == messages(source, inputs=known_names(["thing"]))
     assert ([m for m in got if complaint in m] != []) if complaint else got == []
 
 
@@ -101,10 +100,3 @@ def test_parameters() -> None:
         )
     library = 'package lib.x\n\nmost := data.parameters["t.named"].most\n'
     assert lint({PATH: NAMED, "lib/x.rego": library}, parameters={"t.named": ["most"]}) == []
-
-
-def test_review() -> None:
-    """Calls that are sound for ASCII only are listed for a reviewer, and are no findings."""
-    source = "package lib.x\n\na := upper(input.x)\n\nb := substring(input.x, 0, 3)\n"
-    assert lint({"lib/x.rego": source}) == []
-    assert [(note.code, note.line) for note in review_ascii({"lib/x.rego": source})] == [("S11", 3), ("S11", 5)]

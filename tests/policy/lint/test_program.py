@@ -24,7 +24,7 @@ def found(path: str, source: str) -> list[tuple[str, str]]:
 
 
 def test_ours_are_clean() -> None:
-    """Modules inside the subset, in their places, have no finding; without a predicate all are ours."""
+    """Modules inside the subset, in their places, have no finding; by default all are ours."""
     assert lint(OURS) == []
     assert lint({}) == []
 
@@ -35,7 +35,7 @@ def test_scaffold_is_clean(tmp_path) -> None:
         f"mine/{path.relative_to(tmp_path).as_posix()}": path.read_text()
         for path in scaffold("team.stage_named", tmp_path)
     }
-    assert lint({**OURS, **modules}, ours=OURS.__contains__, inputs={"job", "thing"}) == []
+    assert lint({**OURS, **modules}, ours=OURS.keys(), inputs={"job", "thing"}) == []
 
 
 def test_a_family_of_ones_own() -> None:
