@@ -41,8 +41,9 @@ from auditor.analysis.steps.scripts.traced_values import FORK_ONLY, ValueOrigin,
 from auditor.analysis.tools.loading import find_action_row
 from auditor.analysis.vocabulary.secrets import only_reports
 from auditor.collectors.github_actions import known_actions
+from auditor.collectors.github_actions.credentials.job_secrets import list_git_tokens
 from auditor.collectors.github_actions.credentials.permissions import list_token_writes
-from auditor.collectors.github_actions.credentials.secrets import AUTOMATIC, list_git_tokens
+from auditor.collectors.github_actions.credentials.secrets import AUTOMATIC
 from auditor.collectors.github_actions.inputs.event_origins import lacks_request_runs, list_source_branches
 from auditor.collectors.github_actions.inputs.fetching_actions import searches_forks
 from auditor.collectors.github_actions.inputs.guards import Guards, Visit

@@ -30,12 +30,12 @@ from auditor.analysis.steps.scripts.unread_scripts import note_possible_checks, 
 from auditor.analysis.vocabulary.secrets import is_for_infrastructure
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.calls.unread_calls import apply_call_declaration, record_unread_call
-from auditor.collectors.github_actions.credentials.permissions import permissions_of
-from auditor.collectors.github_actions.credentials.secrets import (
+from auditor.collectors.github_actions.credentials.job_secrets import (
     list_key_variables,
     list_secrets,
     mark_unused_secrets,
 )
+from auditor.collectors.github_actions.credentials.permissions import permissions_of
 from auditor.collectors.github_actions.events.pipelines import Pipeline
 from auditor.collectors.github_actions.events.upstream_runs import list_run_checks
 from auditor.collectors.github_actions.inputs.guards import Guards, Visit

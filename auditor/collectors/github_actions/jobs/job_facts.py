@@ -46,12 +46,10 @@ from auditor.collectors.github_actions.credentials.authentication import find_au
 from auditor.collectors.github_actions.credentials.chained_roles import list_chained_roles
 from auditor.collectors.github_actions.credentials.change_access import add_access
 from auditor.collectors.github_actions.credentials.cloud_logins import list_cloud_logins
+from auditor.collectors.github_actions.credentials.job_secrets import find_all_secrets
 from auditor.collectors.github_actions.credentials.permissions import list_token_writes
 from auditor.collectors.github_actions.credentials.registry_keys import add_push_key
 from auditor.collectors.github_actions.credentials.runner_credentials import Runner, describe_runner
-from auditor.collectors.github_actions.credentials.secrets import (
-    find_all_secrets,
-)
 from auditor.collectors.github_actions.events import undecided_starts
 from auditor.collectors.github_actions.events.pipelines import Pipeline, list_excluded_branches
 from auditor.collectors.github_actions.events.selected_branches import list_selected_branches

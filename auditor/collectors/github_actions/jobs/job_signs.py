@@ -13,8 +13,9 @@ from auditor.analysis.vocabulary.secrets import is_for_hosting
 from auditor.analysis.vocabulary.stages import names_production, names_stage
 from auditor.collectors.github_actions.calls.call_stages import is_called_for_other_stage
 from auditor.collectors.github_actions.calls.expand import JobNode
+from auditor.collectors.github_actions.credentials.job_secrets import find_all_secrets, list_git_tokens
 from auditor.collectors.github_actions.credentials.permissions import permissions_of
-from auditor.collectors.github_actions.credentials.secrets import find_all_secrets, find_secrets, list_git_tokens
+from auditor.collectors.github_actions.credentials.secrets import find_secrets
 from auditor.collectors.github_actions.events.events import Event
 from auditor.collectors.github_actions.events.pipelines import Pipeline, list_excluded_branches
 from auditor.collectors.github_actions.jobs.runners import has_own_runner
