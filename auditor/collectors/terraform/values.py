@@ -9,7 +9,7 @@ import contextlib
 import json
 import operator
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from typing import Any
 
@@ -38,6 +38,18 @@ _TRANSPARENT_FUNCTIONS = frozenset(
 )
 """Functions that do not change the content of their argument."""
 
+_TEXT_FUNCTIONS: dict[tuple[str, int], Callable[..., str]] = {
+    ("chomp", 1): lambda text: text.rstrip("\r\n"),
+    ("join", 2): lambda _, text: text,
+    ("lower", 1): str.lower,
+    ("trimprefix", 2): str.removeprefix,
+    ("trimspace", 1): str.strip,
+    ("trimsuffix", 2): str.removesuffix,
+    ("upper", 1): str.upper,
+}
+"""(name, number of arguments) -> the function for texts."""
+_REGEX = re.compile(r"(?s)/.*/")
+_UNKNOWN_CONDITION = "it depends on a condition that is known only when Terraform runs"
 _COMPARISONS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 _EDITING_FUNCTIONS = frozenset({"replace", "trimprefix", "trimsuffix", "trimspace", "lower"})
 """Functions that return a part of their first argument, so that a reference remains recognizable."""
@@ -101,7 +113,7 @@ class Values:
         if expr.kind == "literal":
             return expr.value
         if expr.kind == "template":
-            return self._evaluate_template(expr)
+            return _join_texts(self.evaluate(item) for item in expr.items)
         if expr.kind == "list":
             return [self.evaluate(item) for item in expr.items]
         if expr.kind == "object":
@@ -114,7 +126,7 @@ class Values:
             condition = self.evaluate(expr.items[0])
             if isinstance(condition, bool):
                 return self.evaluate(expr.items[1] if condition else expr.items[2])
-            return Unknown("it depends on a condition that is known only when Terraform runs")
+            return Unknown(_UNKNOWN_CONDITION)
         if expr.kind in LOOPS:
             return self._evaluate_loop(expr)
         if expr.kind == "operator" and expr.value in {"==", "!=", "!", "&&", "||", *_COMPARISONS}:
@@ -144,9 +156,7 @@ class Values:
                 self.bound = outer | dict(zip(expr.value, (key, value)[-len(expr.value) :], strict=True))
                 is_included = self.evaluate(expr.items[1]) if len(expr.items) > 1 else True
                 if not isinstance(is_included, bool):
-                    uncertainty = uncertainty or Unknown(
-                        "it depends on a condition that is known only when Terraform runs"
-                    )
+                    uncertainty = uncertainty or Unknown(_UNKNOWN_CONDITION)
                 if is_included is not False:
                     results.append((self.evaluate(expr.pairs[0][0]), self.evaluate(expr.pairs[0][1])))
         finally:
@@ -169,7 +179,7 @@ class Values:
     def _evaluate_operator(self, expr: Expr) -> Any:
         values = [self.evaluate(item) for item in expr.items]
         if any(isinstance(value, (Unknown, Ref)) for value in values) or _may_be_equal(values):
-            return Unknown("it depends on a condition that is known only when Terraform runs")
+            return Unknown(_UNKNOWN_CONDITION)
         if expr.value in {"==", "!="}:
             return (values[0] == values[1]) == (expr.value == "==")
         if expr.value in _COMPARISONS:
@@ -179,9 +189,6 @@ class Values:
         if expr.value == "!":
             return not values[0]
         return (values[0] and values[1]) if expr.value == "&&" else (values[0] or values[1])
-
-    def _evaluate_template(self, expr: Expr) -> Any:
-        return _join_texts(self.evaluate(item) for item in expr.items)
 
     def _evaluate_object(self, expr: Expr) -> Any:
         result: dict[str, Any] = {}
@@ -364,24 +371,11 @@ def _placeholder(path: list[Any]) -> str:
 
 
 def _call_text_function(name: str, arguments: list[str]) -> Any:
-    count = len(arguments)
-    if name in {"lower", "upper"} and count == 1:
-        return arguments[0].lower() if name == "lower" else arguments[0].upper()
-    if name in {"trimspace", "chomp"} and count == 1:
-        return arguments[0].strip() if name == "trimspace" else arguments[0].rstrip("\r\n")
-    if name in {"trimprefix", "trimsuffix"} and count == 2:
-        return (
-            arguments[0].removeprefix(arguments[1]) if name == "trimprefix" else arguments[0].removesuffix(arguments[1])
-        )
-    if (
-        name == "replace"
-        and count == 3
-        and not (arguments[1].startswith("/") and arguments[1].endswith("/") and len(arguments[1]) > 1)
-        and arguments[0].count(arguments[1]) * len(arguments[2]) <= MAX_TEXT
-    ):
-        return arguments[0].replace(arguments[1], arguments[2])
-    if name == "join" and count == 2:
-        return arguments[1]
+    match name, arguments:
+        case "replace", [text, old, new] if not _REGEX.fullmatch(old) and text.count(old) * len(new) <= MAX_TEXT:
+            return text.replace(old, new)
+        case _ if function := _TEXT_FUNCTIONS.get((name, len(arguments))):
+            return function(*arguments)
     return Unknown(f"the function `{name}` is not supported")
 
 
@@ -394,15 +388,12 @@ def _measure(value: Any, limit: int) -> int:
     while pending and weight <= limit:
         item = pending.pop()
         weight += 1 + (len(item) // 100 if isinstance(item, str) else 0)
-        pending += (
-            item
-            if isinstance(item, list)
-            else item.values()
-            if isinstance(item, dict)
-            else item.each
-            if isinstance(item, Unknown)
-            else ()
-        )
+        if isinstance(item, list):
+            pending += item
+        elif isinstance(item, dict):
+            pending += item.values()
+        elif isinstance(item, Unknown):
+            pending += item.each
     return weight
 
 
@@ -416,12 +407,10 @@ def _join_lists(lists: list[Any]) -> Any:
             elements += item.each
         elif isinstance(item, list):
             elements += item
+        elif isinstance(item, Unknown):
+            return replace(item, known="")
         else:
-            return (
-                replace(item, known="")
-                if isinstance(item, Unknown)
-                else Unknown("a list is known only when Terraform runs")
-            )
+            return Unknown("a list is known only when Terraform runs")
     return elements if uncertainty is None else replace(uncertainty, known="", each=tuple(elements))
 
 
@@ -497,34 +486,21 @@ def _follow_path(value: Any, steps: list[Any]) -> Any:
         elif isinstance(value, list) and _INDEX.fullmatch(key) and -len(value) <= int(key) < len(value):
             value = value[int(key)]
         else:
-            is_known = not (isinstance(value, Ref) or isinstance(step, float) or "${" in "".join((*_keys(value), key)))
+            keys = "".join((*value, key)) if isinstance(value, dict) else key
+            is_known = not (isinstance(value, Ref) or isinstance(step, float) or "${" in keys)
             return Unknown(f"there is no `{key[:60]}` in the value", is_absent=is_known)
     return value
-
-
-def _keys(value: Any) -> Iterable[str]:
-    return value if isinstance(value, dict) else ()
 
 
 def nested_bodies(body: Body, name: str) -> list[Body]:
     """Return the nested blocks of a type, or the objects that represent them in JSON."""
     nested = [block.body for block in body.blocks if block.type == name]
-    argument = body.attributes.get(name)
-    for item in (
-        [argument]
-        if argument is not None and argument.kind == "object"
-        else argument.items
-        if argument is not None and argument.kind == "list"
-        else []
-    ):
+    if (argument := body.attributes.get(name)) is None:
+        return nested
+    for item in argument.items if argument.kind == "list" else [argument]:
         if item.kind == "object":
-            nested.append(
-                Body(
-                    item.line,
-                    item.column,
-                    {str(key.value): value for key, value in item.pairs if key.kind == "literal"},
-                )
-            )
+            attributes = {str(key.value): value for key, value in item.pairs if key.kind == "literal"}
+            nested.append(Body(item.line, item.column, attributes))
     return nested
 
 

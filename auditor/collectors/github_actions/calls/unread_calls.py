@@ -1,7 +1,9 @@
 """Record the effects of a called workflow that was not read, or that runs unknown commands."""
 
 import re
+from collections.abc import Set as AbstractSet
 from functools import reduce
+from typing import NamedTuple
 
 from msgspec.structs import replace
 
@@ -89,6 +91,20 @@ _WHOLE_PIPELINE = re.compile(r"(?i)audit|build|check|cicd|lint|pipeline|release|
 _BUILDS = re.compile(r"build|publish|release", re.IGNORECASE)
 
 
+class _Signs(NamedTuple):
+    """What the names and credentials of a call indicate."""
+
+    is_named: bool
+    """Whether the workflow or the job is named after a deployment."""
+    is_other_work: bool
+    """Whether a name indicates other work, such as a test or documentation."""
+    is_maintenance: bool
+    may_deploy: bool
+    """Whether it receives credentials, and is not clearly other work."""
+    texts: list[str]
+    """The names of the workflow, the job, the inputs and the secrets that give access."""
+
+
 def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:
     """Record the known or declared effects of a call. Otherwise, it can deploy if it receives secrets or an identity."""
     node, context = lookup.node, job.context
@@ -132,8 +148,13 @@ def record_unread_call(lookup: Lookup, job: JobSigns, scope: Scope) -> None:
 
         follows_build = any(_BUILDS.search(need.text) for need in node.job.needs)
         clues.images = find_tagged_images(call, follows_build=follows_build) or clues.images
-    if disables_push(node.job.inputs):
-        return
+    if not disables_push(node.job.inputs):
+        _record_possible_images(file_name, node, job, at)
+
+
+def _record_possible_images(file_name: str, node: JobNode, job: JobSigns, at: At) -> None:
+    """Record that a call may push an image, from the strongest sign to the weakest."""
+    context = job.context
     if _may_release(file_name, node, job):
         message = f"the job calls `{file_name}`, which was not read and may push an image"
         context.actions.possible_release = Remark(message=message, at=at)
@@ -248,66 +269,111 @@ def _only_reports(file_name: str, node: JobNode, job: JobSigns) -> bool:
 def _record_possible_changes(workflow: str, node: JobNode, job: JobSigns, scope: Scope, at: At) -> None:
     """Record a call as a deployment or as a question, if its credentials and names permit this."""
     context, file_name = job.context, workflow.rpartition("/")[2]
-    is_named = any(map(names_deployment, _list_purposes(file_name, job)))
-    secrets = [name for name in context.secrets.difference(job.git_tokens) if context.may_deploy_with(name)]
-    secrets += [name for name in context.secrets if is_named and not is_harmless(name)]
-    may_log_in = is_named or job.is_releasing or "schedule" in job.causes or suggests_deployment(file_name)
-    has_access = bool(secrets) or (may_log_in and permissions_of(node).allows_write("id-token"))
-    names = [name for name in (file_name, *job.names) if "build" not in name.lower() or job.has_deploying_neighbor]
-    titles = [name for name in (file_name, *job.names) if not _CHART.search(name)]
-    titles += [] if node.job.inherits_secrets or any(map(is_for_infrastructure, secrets)) else [file_name]
-    is_other_work = any(map(names_other_work, names)) or any(map(names_documentation, titles))
-    telling = [file_name, *(job.names if node.job.inherits_secrets else ())]
-    is_routine = is_other_work and not (is_named or any(map(suggests_deployment, telling)))
-    may_deploy = (node.job.inherits_secrets or has_access) and not is_routine
-    if is_named and "pull_request" in job.causes:  # also for another environment, it can publish
+    signs = _read_signs(file_name, node, job)
+    if signs.is_named and "pull_request" in job.causes:  # also for another environment, it can publish
         context.mark_unknown(("uploads",), node.problem, at, node.hint)
-    stages = {stage for name in job.names for stage in stages_of_title(name)} or stages_of_title(file_name)
-    is_shown = bool(job.choices) or is_named or stages == {"other"} or job.removes_previews
-    is_for_other_stage = job.find_stage(at) == "other" and is_shown
     hint = f"{node.hint} {suggest_action(workflow, node.job.inputs, (), context.workspace.tools)}".strip()
     context.actions.hint_types[hint] = node.hint_type or "declaration"
-    texts = [file_name, *job.names, *node.job.inputs, *secrets]
-    stages = stages or {stage for name in job.choices for stage in stages_of_name(name)}
-    stages = stages or stages_of_arguments(
-        text.text for name, text in node.job.inputs.items() if _TARGET_INPUT.fullmatch(name) and "$" not in text.text
-    )
-    is_for_production = stages == {"production"} and not (is_other_work or any(map(names_database, texts)))
-    is_for_deployment = is_for_production or _is_for_deployment(file_name, node, job)
-    if job.has_deploying_neighbor and not is_named and _PREFLIGHT.search(file_name):
-        is_for_deployment = False  # it remains a question
-    is_release = is_for_deployment and may_deploy and job.is_releasing and job.find_stage(at) != "other"
-    if may_deploy and not (is_named or job.declaration(scope)) and _is_production_task(file_name, node, job, at):
+
+    if declaration := job.declaration(scope):  # it outranks every guess
+        if declaration == "production":
+            _record_deployment(workflow, node, job, at, hint)
+        return
+    is_other_stage = job.find_stage(at) == "other"
+    if signs.may_deploy and not signs.is_named and _is_production_task(file_name, node, job, at):
         _record_task(workflow, job, at)
-    elif job.declaration(scope) == "production" or (is_release and not job.declaration(scope)):
-        image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
-        context.actions.clues[at] = Clues(
-            assignments=[f"{name}={value.text}" for name, value in node.job.inputs.items()],
-            credentials=set(context.secrets),
-            images=[image] if _has_image(node, job) else [],
-            hint=hint,
-        )
-        job.is_unread_deployment = True
-        context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
-    elif may_deploy and not (is_for_other_stage or job.declaration(scope)):
-        is_deployment = is_named or not (is_other_work or any(map(names_maintenance, names)))
-        if is_named or not is_deployment:  # without a telling name, the workflow can do anything
-            limit_question(
-                context.actions,
-                texts,
-                may_deploy=is_deployment,
-                is_call=True,
-                has_all_secrets=node.job.inherits_secrets,
-            )
+    elif signs.may_deploy and job.is_releasing and not is_other_stage and _is_release(file_name, node, job, signs):
+        _record_deployment(workflow, node, job, at, hint)
+    elif not (is_other_stage and _shows_its_stage(file_name, job, signs)):
+        _record_question(workflow, node, job, signs, at=at, hint=hint)
+
+
+def _read_signs(file_name: str, node: JobNode, job: JobSigns) -> _Signs:
+    """Return what the names and credentials of a call indicate."""
+    context, has_all_secrets = job.context, node.job.inherits_secrets
+    is_named = any(map(names_deployment, _list_purposes(file_name, job)))
+
+    secrets = [name for name in context.secrets.difference(job.git_tokens) if context.may_deploy_with(name)]
+    if is_named:  # a deployment can use a key of any name
+        secrets += [name for name in context.secrets if not is_harmless(name)]
+    may_log_in = is_named or job.is_releasing or "schedule" in job.causes or suggests_deployment(file_name)
+    has_access = has_all_secrets or bool(secrets) or (may_log_in and permissions_of(node).allows_write("id-token"))
+
+    # A build can include the deployment, unless another job deploys.
+    names = [name for name in (file_name, *job.names) if "build" not in name.lower() or job.has_deploying_neighbor]
+    # A workflow for charts can deploy them if it receives a key for that.
+    titles = [name for name in (file_name, *job.names) if not _CHART.search(name)]
+    if not (has_all_secrets or any(map(is_for_infrastructure, secrets))):
+        titles.append(file_name)
+    is_other_work = any(map(names_other_work, names)) or any(map(names_documentation, titles))
+
+    is_suggested = suggests_deployment(file_name) or (has_all_secrets and any(map(suggests_deployment, job.names)))
+    return _Signs(
+        is_named=is_named,
+        is_other_work=is_other_work,
+        is_maintenance=any(map(names_maintenance, names)),
+        may_deploy=has_access and (is_named or is_suggested or not is_other_work),
+        texts=[file_name, *job.names, *node.job.inputs, *secrets],
+    )
+
+
+def _list_titled_stages(file_name: str, job: JobSigns) -> AbstractSet[str]:
+    """Return the environments in the names of a job, or else in the name of the called workflow."""
+    return {stage for name in job.names for stage in stages_of_title(name)} or stages_of_title(file_name)
+
+
+def _shows_its_stage(file_name: str, job: JobSigns, signs: _Signs) -> bool:
+    """Return whether the call itself shows that it is for another environment, and not only its pipeline."""
+    return (
+        bool(job.choices) or signs.is_named or job.removes_previews or _list_titled_stages(file_name, job) == {"other"}
+    )
+
+
+def _is_release(file_name: str, node: JobNode, job: JobSigns, signs: _Signs) -> bool:
+    """Return whether a call is named after a deployment, or its target is production."""
+    if job.has_deploying_neighbor and not signs.is_named and _PREFLIGHT.search(file_name):
+        return False  # it remains a question
+    targets = (text.text for name, text in node.job.inputs.items() if _TARGET_INPUT.fullmatch(name))
+    stages = (
+        _list_titled_stages(file_name, job)
+        or {stage for name in job.choices for stage in stages_of_name(name)}
+        or stages_of_arguments(text for text in targets if "$" not in text)
+    )
+    is_for_production = stages == {"production"} and not (signs.is_other_work or any(map(names_database, signs.texts)))
+    return is_for_production or _is_for_deployment(file_name, node, job)
+
+
+def _record_deployment(workflow: str, node: JobNode, job: JobSigns, at: At, hint: str) -> None:
+    """Record a call as a deployment, of which neither the image nor the checks are known."""
+    image = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=workflow), at=at)
+    job.context.actions.clues[at] = Clues(
+        assignments=[f"{name}={value.text}" for name, value in node.job.inputs.items()],
+        credentials=set(job.context.secrets),
+        images=[image] if _has_image(node, job) else [],
+        hint=hint,
+    )
+    job.is_unread_deployment = True
+    job.context.mark_unknown(("digest_checks", "releases", "smokes"), node.problem, at, hint)
+
+
+def _record_question(workflow: str, node: JobNode, job: JobSigns, signs: _Signs, *, at: At, hint: str) -> None:
+    """Record the question whether a call changes production, if it has credentials or is named after a deployment."""
+    actions = job.context.actions
+    if signs.may_deploy:
+        reason = "It receives credentials"
+        if signs.is_named or signs.is_other_work or signs.is_maintenance:  # otherwise, the workflow can do anything
+            has_all = node.job.inherits_secrets
+            limit_question(actions, signs.texts, may_deploy=signs.is_named, is_call=True, has_all_secrets=has_all)
         if not local_path(workflow):
             job.doubted = [at]
-        question = job.ask(f"{node.problem}. It receives credentials", at, hint)
-        context.mark_unknown(("touches",), question.reason, at, question.hint)
-    elif is_named and job.is_releasing and not (is_other_work or is_for_other_stage or job.declaration(scope)):
-        limit_question(context.actions, texts, may_deploy=True, is_call=True)
+    elif signs.is_named and job.is_releasing and not signs.is_other_work:
+        reason = "It may deploy with its own runner or environment"
+        limit_question(actions, signs.texts, may_deploy=True, is_call=True)
         job.doubted, job.has_credentials = [at], False
-        question = job.ask(f"{node.problem}. It may deploy with its own runner or environment", at, hint)
-        context.mark_unknown(("touches",), question.reason, at, question.hint)
+    else:
+        return
+    question = job.ask(f"{node.problem}. {reason}", at, hint)
+    job.context.mark_unknown(("touches",), question.reason, at, question.hint)
 
 
 def _is_production_task(file_name: str, node: JobNode, job: JobSigns, at: At) -> bool:

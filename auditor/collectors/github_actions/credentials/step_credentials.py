@@ -49,6 +49,8 @@ _REMOTE_INPUTS = frozenset({"command", "envs", "script"})
 _VARIABLE_NAME = re.compile(r"\$\{?(\w+)")
 _SELECTOR = re.compile(r"secrets\[\s*env\.(\w+)")
 """A variable that contains only the name of a secret."""
+_ORIGINS: dict[int, Literal["step", "job", "workflow"]] = {0: "workflow", 1: "job"}
+"""The number of layers around a layer of `env` -> where it is written."""
 _EXPRESSION = re.compile(r"\$\{\{.*?\}\}")
 
 
@@ -126,56 +128,71 @@ class StepCredentials(Struct):
         """Record an evaluated step. `before`: the result of `count_effects` before the step. `is_optional`: it
         belongs to a composite action that may not run."""
         touches, unknown = actions.touches[before[0] :], actions.unknown_effects[before[1] :]
-        text = step.run.text if step.run is not None else step.uses.text.partition("@")[0] if step.uses else ""
-        may_store = (_is_storing_script if step.run is not None else _is_storing_action)(text)
-        may_store = may_store or _installs_tool(step, text)
+        own_logins, text = actions.logins[before[2] :], _describe_step(step)
         if "gh pr merge" in text and "--auto" not in text:
             received = _list_received(step, lookup, text)
             self.merge_keys += [item.name for item in received if item.variable in {"GH_TOKEN", "GITHUB_TOKEN"}]
-        new = [login for login in actions.logins[before[2] :] if all(login is not each for each in self._sessions)]
+
+        # Follow the logins, which also apply to later steps.
+        new = [login for login in own_logins if all(login is not each for each in self._sessions)]
         sessions = (*self._sessions, *new)
         self._sessions = [login for login in (*sessions, *self._last_roles) if not login.is_for_step]
         self._last_roles = []
         if step.uses is not None:
             logs_in = any(login.target == "cluster" and not login.is_optional for login in new) and not is_optional
-            texts = [*step.inputs, *(value.text for value in step.inputs.values())] if touches or unknown else []
-            texts += ["KUBECONFIG=" for layer in lookup.env if "KUBECONFIG" in layer]
-            self._kubeconfig.run_action(texts, logs_in=logs_in)
+            settings = _list_cluster_settings(step, lookup, has_effects=bool(touches or unknown))
+            self._kubeconfig.run_action(settings, logs_in=logs_in)
         replaced = self._kubeconfig.finish_step(has_unknown_command=bool(unknown))
-        if step.run is not None or not (touches or actions.logins[before[2] :]):
+        if step.run is not None or not (touches or own_logins):
             self._add_login_keys(step, lookup, text, is_unknown=bool(unknown))
+        may_store = _may_store(step, text)
         if not (touches or unknown or may_store):
             return
+
         own = _mark_forwarded(list(_list_received(step, lookup, text)), step, text)
         self._add_registries(step, lookup, text, actions, new)
-        is_known_login = len(actions.logins) > before[2]
-        if any(touch.tool in {"pulumi", "terraform"} for touch in touches):
+        if any(touch.tool in {"pulumi", "terraform"} for touch in touches):  # their providers log in themselves
             self._add_roles(list_provider_roles(lookup), actions)
         elif step.uses and any(each.at == step.uses.at for each in unknown) and not any(map(_is_key_input, own)):
             # The `role` of a Lambda function is its execution role.
             inputs = {key: value for key, value in step.inputs.items() if key != "role" or "lambda" not in text.lower()}
             self._add_roles(list_passed_roles(inputs, lookup), actions, is_for_step=not _LOGIN_ACTION.search(text))
-        earlier = [login for login in actions.logins[self._first_login : before[2]] if not login.is_for_step]
-        logins = tuple(login for login in (*earlier, *actions.logins[before[2] :]) if login.target != "registry")
-        verbs = {touch.verb for touch in touches if touch.tool == "terraform"}
-        uses_default = all(touch.tool in {"helm", "kubectl"} for touch in touches)
-        stored = (secret for secret in self._stored.values() if not (uses_default and secret.name in replaced))
+
+        # Record what reaches the effects of the step.
+        secrets, logins = self._list_secrets(own, touches, replaced), self._list_logins(actions, before[2])
         script = next((value.text for key, value in step.inputs.items() if key.lower().endswith("script")), "")
-        secrets = (*own, *stored, *(self._planned if verbs else ()))
         reach = Reach(secrets, logins, text, sessions, script, self._decrypting, self._login_keys, step.name)
-        if any(touch.verb != "observe" for touch in touches):
-            self._decrypting = ()
-        if verbs == {"observe"}:
-            variables = (secret for secret in own if secret.variable.startswith("TF_VAR_") or "-var" in secret.usage)
-            self._planned = [secret for secret in variables if secret.origin == "step"] or self._planned
         for touch in touches:  # the steps of a composite action were added before it
             self._by_touch.setdefault(touch.at, {}).setdefault(id(touch), (touch, reach))
         for effect in unknown:
             self._by_command.setdefault(effect.at, {}).setdefault(self._variant, reach)
-        if may_store and not is_known_login:  # of a known login, only its key remains
+
+        # Keep what later steps can use.
+        self._follow_changes(own, touches)
+        if may_store and not own_logins:  # of a known login, only its key remains
             self._store(secret for secret in own if _is_stored(secret, step))
         elif unknown and step.uses is not None:  # an unknown action can log in for later steps
             self._store(secret for secret in own if secret.origin == "step" and _is_for_infrastructure(secret))
+
+    def _list_secrets(self, own: list[Received], touches: list[Touch], replaced: set[str]) -> tuple[Received, ...]:
+        """Return the secrets that a step can use for its changes. `replaced`: those of an overwritten kubeconfig."""
+        uses_kubeconfig = all(touch.tool in {"helm", "kubectl"} for touch in touches)
+        stored = (secret for secret in self._stored.values() if not (uses_kubeconfig and secret.name in replaced))
+        planned = self._planned if any(touch.tool == "terraform" for touch in touches) else ()
+        return (*own, *stored, *planned)
+
+    def _list_logins(self, actions: Actions, first_own: int) -> tuple[Login, ...]:
+        """Return the logins at clouds and clusters that a step can use. `first_own`: the index of its own first one."""
+        earlier = [login for login in actions.logins[self._first_login : first_own] if not login.is_for_step]
+        return tuple(login for login in (*earlier, *actions.logins[first_own:]) if login.target != "registry")
+
+    def _follow_changes(self, own: list[Received], touches: list[Touch]) -> None:
+        """Forget the decryptions that a change has used, and keep the variables that a Terraform plan saves."""
+        if any(touch.verb != "observe" for touch in touches):
+            self._decrypting = ()
+        if {touch.verb for touch in touches if touch.tool == "terraform"} == {"observe"}:
+            variables = (secret for secret in own if secret.variable.startswith("TF_VAR_") or "-var" in secret.usage)
+            self._planned = [secret for secret in variables if secret.origin == "step"] or self._planned
 
     def _add_registries(self, step: Step, lookup: Lookup, text: str, actions: Actions, new: list[Login]) -> None:
         """Record the logins of a step at registries and clouds. `new`: the logins that it added to `actions`."""
@@ -226,6 +243,25 @@ def count_effects(actions: Actions) -> tuple[int, int, int]:
     return len(actions.touches), len(actions.unknown_effects), len(actions.logins)
 
 
+def _describe_step(step: Step) -> str:
+    """Return the script of a step, or the name of its action."""
+    if step.run is not None:
+        return step.run.text
+    return step.uses.text.partition("@")[0] if step.uses else ""
+
+
+def _list_cluster_settings(step: Step, lookup: Lookup, *, has_effects: bool) -> list[str]:
+    """Return the inputs and variables with which an action can select another kubeconfig or context."""
+    inputs = [*step.inputs, *(value.text for value in step.inputs.values())] if has_effects else []
+    return [*inputs, *("KUBECONFIG=" for layer in lookup.env if "KUBECONFIG" in layer)]
+
+
+def _may_store(step: Step, text: str) -> bool:
+    """Return whether a step can keep a secret for later steps."""
+    is_storing = _is_storing_script(text) if step.run is not None else _is_storing_action(text)
+    return is_storing or _installs_tool(step, text)
+
+
 @cache_by_text
 def _is_storing_script(script: str) -> bool:
     return bool(_STORES.search(script) or key_uses.DECRYPTS.search(script))
@@ -264,7 +300,8 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
     for key, value in step.inputs.items():
         for line in value.text.splitlines() if "${{" in value.text else ():  # such as a list of `NAME=VALUE`
             variable = re.match(r"[\s-]*([\w-]+)\s*[=:]", line)
-            for name in find_secrets(line if "}}" in line else value.text if "${{" in line else "", lookup):
+            is_continued = "${{" in line and "}}" not in line  # the expression ends in a later line
+            for name in find_secrets(value.text if is_continued else line, lookup):
                 yield Received(name, variable[1] if variable else key, "step", text, value.at, not variable)
     lines = text.replace("\\\n", " ").splitlines() if step.run is not None else []
     for line in lines if "${{" in text else ():
@@ -273,19 +310,22 @@ def _list_received(step: Step, lookup: Lookup, text: str) -> Iterator[Received]:
                 variable = re.search(r"([\w-]+)=[\"']?$", line[: match.start()][-100:])
                 reference = match[0].strip("${} ").partition(".")[2].replace("-", "_")
                 yield Received(name, variable[1] if variable else "", "step", line, step.at, reference=reference)
-    seen = {name for value in (*step.inputs.values(), *step.env.values()) for name in _SELECTOR.findall(value.text)}
-    seen -= step.env.keys()
+    yield from _list_in_variables(step, lookup, text, lines)
+
+
+def _list_in_variables(step: Step, lookup: Lookup, text: str, lines: list[str]) -> Iterator[Received]:
+    """Yield the secrets in `env` of the step, its job and its workflow. `lines`: those of its script."""
+    skipped = {name for value in (*step.inputs.values(), *step.env.values()) for name in _SELECTOR.findall(value.text)}
+    skipped -= step.env.keys()
     for depth, layer in enumerate(lookup.env):
         outer = replace(lookup, env=lookup.env[depth + 1 :])
         for key, value in layer.items():
-            for name in find_secrets(value.text, outer) if key not in seen else ():
+            for name in find_secrets(value.text, outer) if key not in skipped else ():
                 usage = "\n".join(line for line in lines if key in line and _uses_variable(line, key))
-                levels = len(lookup.env) - depth
-                origin: Literal["step", "job", "workflow"] = (
-                    "step" if usage or levels > 2 else "job" if levels == 2 else "workflow"
-                )
-                yield Received(name, key, origin, usage or ("" if lines or origin != "step" else text), value.at)
-        seen.update(layer)
+                origin = "step" if usage else _ORIGINS.get(len(outer.env), "step")
+                is_for_action = origin == "step" and not lines
+                yield Received(name, key, origin, text if is_for_action else usage, value.at)
+        skipped.update(layer)  # an inner variable hides an outer one
 
 
 def _uses_variable(line: str, name: str) -> bool:

@@ -1,7 +1,7 @@
 """Determine who chooses the fields of the context `github`: the texts of an event, and the code that it refers to."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from auditor.analysis.steps.scripts.traced_values import (
     EMPTY,
@@ -75,60 +75,77 @@ def lacks_request_runs(event: Event) -> bool:
 
 
 def trace_field(path: Path, lookup: Lookup, at: At) -> Traced:
-    """Return a field of the context `github`. `lookup` has one event.
-
-    The name of the run's own ref has no origin: the person who chooses it also chooses its commit.
-    """
+    """Return a field of the context `github`. `lookup` has one event."""
     event, field = lookup.run.events[0], ".".join(path).lower()
     values = lookup.run.github(path) if path else None
+    if (traced := _trace_run_field(field, values.texts if values is not None else None, event, at)) is not None:
+        return traced
+    is_commit = _COMMIT.fullmatch(field) is not None
+    if _BASE.fullmatch(field) or (is_commit and event.merged):  # `pull_request_target` runs for every base branch
+        branches = _include(event.trigger.branches) if event.name == "pull_request_target" else None
+        return own_ref() if branches is None else _of_branches(branches or ["*"], field, lookup, at)
+    if field.startswith(_SETTINGS):  # only members change them
+        return OTHER
+    is_head = is_commit or field.endswith("head_branch")
+    if has_own_code(event):
+        return own_ref() if is_head or _SELECTING.fullmatch(field) or _LINE.fullmatch(field) else OTHER
+    if event.name == "workflow_run" and (is_head or "head_repository" in field):
+        traced = _trace_earlier_run(field, lookup, at, is_commit=is_commit, is_head=is_head)
+        if traced is not None:
+            return traced
+    if (form := _find_field_form(field, event)) is None:
+        return OTHER
+    return chosen(ValueOrigin(f"github.{field}".rstrip("."), "event", event.name, at, form, is_commit=is_commit))
 
-    def create(form: Form, *, is_commit: bool = False) -> Traced:
-        name = f"github.{field}".rstrip(".")
-        return chosen(ValueOrigin(name, "event", event.name, at, form, is_commit=is_commit))
 
-    if values is not None and set(values.texts or "?") == {""}:
+def _trace_run_field(field: str, texts: Sequence[str] | None, event: Event, at: At) -> Traced | None:
+    """Return a field that describes the run itself, None for other fields. `texts`: its values, if they are known."""
+    if texts and not any(texts):  # this event does not have the field
         return EMPTY
     if field == "event_path":
         return Traced(("$GITHUB_EVENT_PATH",))
-    if field == "event.ref" and event.name == "delete":
-        return create("name")
-    if _OWN.fullmatch(field):
-        return either(map(own_ref, (values and values.texts) or ("",)))
-    if values is not None and values.texts:
-        return Traced(tuple(values.texts))
+    if field == "event.ref" and event.name == "delete":  # the deleted ref is not that of the run
+        return chosen(ValueOrigin(f"github.{field}", "event", event.name, at, "name"))
+    if _OWN.fullmatch(field):  # it has no origin: the person who chooses the ref also chooses its commit
+        return either(map(own_ref, texts or ("",)))
+    if texts:
+        return Traced(tuple(texts))
     if field in {"repository", "repository_owner", "server_url"}:
         return Traced((f"${{{{ github.{field} }}}}",))
     if field == "event.repository.default_branch":
         return own_ref()
     if field.startswith("event.client_payload") and event.name == "repository_dispatch":
         return chosen(ValueOrigin(f"github.{field}", "starter", event.name, at))
-    is_commit = _COMMIT.fullmatch(field) is not None
-    if _BASE.fullmatch(field) or (is_commit and event.merged):  # `pull_request_target` runs for every base branch
-        branches = _include(event.trigger.branches) if event.name == "pull_request_target" else None
-        return own_ref() if branches is None else _of_branches(branches or ["*"], field, lookup, at)
-    if field.startswith(_SETTINGS):
-        return OTHER
-    is_head = is_commit or field.endswith("head_branch")
-    if has_own_code(event):
-        return own_ref() if is_head or _SELECTING.fullmatch(field) or _LINE.fullmatch(field) else OTHER
-    if event.name == "workflow_run" and (is_head or "head_repository" in field):
-        branches = _list_head_branches(event, lookup)
-        named = [] if is_commit or not is_head else _list_named_branches(event, lookup)
-        if named and not any("*" in name for name in named):
-            return _of_branches(named, field, lookup, at)
-        form: Form = "name" if field.endswith("branch") else "line" if _LINE.fullmatch(field) else "word"
-        fork = ValueOrigin(f"github.{field}", "event", event.name, at, form, is_commit=is_commit, ref=FORK_ONLY)
-        forks = [chosen(fork)] if lacks_request_runs(event) else []
-        if "head_repository" in field and not event.follows_request:
-            return either([Traced((lookup.run.repository,)), *forks])
-        if is_head and branches and (is_commit or not any("*" in name for name in branches)):
-            return either([_of_branches(branches, field, lookup, at), *forks])
-    if is_commit or _SELECTING.fullmatch(field):
-        return create("word", is_commit=is_commit)
+    return None
+
+
+def _trace_earlier_run(field: str, lookup: Lookup, at: At, *, is_commit: bool, is_head: bool) -> Traced | None:
+    """Return the commit, branch or repository of the run that `workflow_run` follows. None if anyone can choose it."""
+    event = lookup.run.events[0]
+    branches = _list_head_branches(event, lookup)
+    # A fork can use an allowed name for its branch, but the name is then still harmless.
+    named = _list_named_branches(event, lookup) if is_head and not is_commit else []
+    if named and not any("*" in name for name in named):
+        return _of_branches(named, field, lookup, at)
+    form: Form = "name" if field.endswith("branch") else "line" if _LINE.fullmatch(field) else "word"
+    fork = ValueOrigin(f"github.{field}", "event", event.name, at, form, is_commit=is_commit, ref=FORK_ONLY)
+    forks = [chosen(fork)] if lacks_request_runs(event) else []
+    if "head_repository" in field and not event.follows_request:
+        return either([Traced((lookup.run.repository,)), *forks])
+    if is_head and branches and (is_commit or not any("*" in name for name in branches)):
+        return either([_of_branches(branches, field, lookup, at), *forks])
+    return None
+
+
+def _find_field_form(field: str, event: Event) -> Form | None:
+    """Return how freely the author of an event can choose the text of a field, None if they cannot choose it."""
+    if _COMMIT.fullmatch(field) or _SELECTING.fullmatch(field):
+        return "word"
     if _LINES.fullmatch(field) or (_OBJECT.fullmatch(field) and event.name not in {"schedule", "workflow_dispatch"}):
-        return create("lines")
-    is_branch = field.endswith(("ref", "branch", "head.label"))
-    return create("name" if is_branch else "line") if _LINE.fullmatch(field) else OTHER
+        return "lines"
+    if _LINE.fullmatch(field):
+        return "name" if field.endswith(("ref", "branch", "head.label")) else "line"
+    return None
 
 
 def _include(patterns: tuple[str, ...]) -> list[str]:
