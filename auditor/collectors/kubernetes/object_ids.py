@@ -27,8 +27,13 @@ def object_ids(cluster: str, manifests: Manifests) -> dict[int, str]:
         used: set[str] = set()
         for obj in objects:
             name = base if len(objects) == 1 else f"{base} ({PurePosixPath(obj.document.uri)})"
-            while name in used:
-                name += " again"
-            used.add(name)
-            names[id(obj)] = name
+            names[id(obj)] = claim_id(name, used)
     return names
+
+
+def claim_id(name: str, used: set[str]) -> str:
+    """Return an ID that is not in `used` yet, and add it there."""
+    while name in used:
+        name += " again"
+    used.add(name)
+    return name

@@ -19,18 +19,13 @@ _EXPIRES = "cleanup.kyverno.io/ttl"
 
 def reasons_for_absence(obj: Object, identity: str) -> list[str]:
     """Return the reasons why the cluster may not have an object, or may soon delete it."""
-    reasons = (
-        ["several files define a policy with this name, and it is unknown which one the cluster uses"]
-        if identity.endswith((")", " again"))
-        else []
-    )
-    if obj.unlisted:
-        reasons.insert(0, obj.unlisted)
+    reasons = [obj.unlisted] if obj.unlisted else []
+    if identity.endswith((")", " again")):
+        reasons.append("several files define a policy with this name, and it is unknown which one the cluster uses")
     for key, values in _KEPT_BACK.items():
         hooks = {part.strip() for part in obj.node.text_at("metadata", "annotations", key).split(",")}
         if hooks <= values:
             reasons.append(f"annotation `{key}` may prevent {obj.kind} `{obj.name}` from being applied")
-    expires = obj.node.text_at("metadata", "labels", _EXPIRES)
-    return (
-        [*reasons, f"label `{_EXPIRES}` deletes {obj.kind} `{obj.name}` after {expires[:40]}"] if expires else reasons
-    )
+    if expires := obj.node.text_at("metadata", "labels", _EXPIRES):
+        reasons.append(f"label `{_EXPIRES}` deletes {obj.kind} `{obj.name}` after {expires[:40]}")
+    return reasons

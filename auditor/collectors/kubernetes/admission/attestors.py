@@ -1,8 +1,7 @@
-"""Attestors of any admission controller: keys, certificates and keyless identities. Also reads keys from Secrets and
-ConfigMaps."""
+"""Attestors of any admission controller: keys, certificates, keyless identities and their trust roots. Also reads keys
+from Secrets and ConfigMaps."""
 
 import base64
-import binascii
 from collections import Counter
 from collections.abc import Iterator
 
@@ -70,33 +69,27 @@ class KeyLookup:
             return None
         for field in ("stringData", "data"):
             value = holder.node.get(field, key)
-            if value is None or value.kind != "scalar":
-                continue
-            return _decode_value(value.text, plain=field == "stringData" or kind == "ConfigMap")
+            if value is not None and value.kind == "scalar":
+                return value.text if field == "stringData" or kind == "ConfigMap" else _decode_value(value.text)
         return None
 
-    def single_value(self, kind: str, namespace: str, name: str) -> str | None:
-        """Return the only value of a Secret or ConfigMap, decoded. None if there is no manifest or more than one
-        value."""
-        holder = self._held.get((kind, namespace or "default", name))
-        values = [
-            (f, v)
-            for f in ("stringData", "data")
-            if holder is not None and (m := holder.node.get(f)) is not None
-            for _, v in m.pairs()
-        ]
-        if len(values) != 1 or values[0][1].kind != "scalar":
-            return None
-        return _decode_value(values[0][1].text, plain=values[0][0] == "stringData" or kind == "ConfigMap")
+    def single_value(self, namespace: str, name: str) -> str | None:
+        """Return the only value of a Secret, decoded. None if there is no manifest or more than one value."""
+        secret = self._held.get(("Secret", namespace or "default", name))
+        keys = [key for field in ("stringData", "data") for key, _ in secret.node.pairs(field)] if secret else []
+        return self.text("Secret", namespace, name, keys[0]) if len(keys) == 1 else None
 
 
-def _decode_value(text: str, *, plain: bool) -> str | None:
-    if plain:
-        return text
+def _decode_value(text: str) -> str | None:
     try:
         return base64.b64decode(text, validate=True).decode()
-    except binascii.Error, ValueError:
+    except ValueError:
         return None
+
+
+def attestor_in_kms(base: TrustedAttestor, reference: str) -> TrustedAttestor:
+    """Return the attestor for a key in a key management service, which is not read."""
+    return replace(base, form="kms", reference=reference, unread=f"the key is stored in `{reference}`")
 
 
 def attestors_in_secret(base: TrustedAttestor, namespace: str, name: str, lookup: KeyLookup) -> list[TrustedAttestor]:
@@ -119,3 +112,16 @@ def attestors_in_text(base: TrustedAttestor, text: str) -> list[TrustedAttestor]
         replace(base, path=f".{n}" if len(keys) > 1 else "", key=key, key_state=key.state)
         for n, key in enumerate(keys, 1)
     ]
+
+
+def classify_root(text: str) -> tuple[TrustRoot, ...]:
+    """Return the instances in the JSON of a trust root. The public root can name GitHub as a timestamp authority."""
+    if "fulcio.sigstore.dev" in text:
+        return ("public", "github") if "fulcio.githubapp.com" in text else ("public",)
+    return ("github",) if "github" in text.lower() else ("other",)
+
+
+def classify_mirror(url: str) -> tuple[TrustRoot, ...]:
+    """Return the instance of a TUF repository. One at another address can be a copy of any instance."""
+    known: dict[str, TrustRoot] = {"tuf-repo-cdn.sigstore.dev": "public", "tuf-repo.github.com": "github"}
+    return (known.get(url.removeprefix("https://").rstrip("/"), "unread"),)

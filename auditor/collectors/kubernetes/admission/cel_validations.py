@@ -25,9 +25,7 @@ def rejects_every_object(
     them."""
     extents = []
     for validation in validations:
-        expression = validation.get("expression")
-        text = expression.text if expression is not None and expression.kind == "scalar" else ""
-        at = location_of(expression if expression is not None else validation)
+        text, at = validation.raw_text_at("expression"), location_of(validation.get("expression") or validation)
         state = evaluate_condition(text, view, operation, gvk.kind)
         if state == NEVER:
             return YES

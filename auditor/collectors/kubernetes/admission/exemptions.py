@@ -10,6 +10,7 @@ from auditor.analysis.vocabulary.controllers import KYVERNO
 from auditor.collectors.kubernetes.admission.extent import NO, Applicability, none_of
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, Claim
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, match_labels
+from auditor.collectors.kubernetes.object_ids import claim_id
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
 
@@ -41,10 +42,8 @@ class PossibleExemption(Struct, frozen=True):
 def skip_lists(rules: list[AdmissionRule]) -> Iterator[PossibleExemption]:
     """Return the exemptions that `skipImageReferences` of the rules create."""
     for rule in {rule.id: rule for rule in rules}.values():
-        claims = {
-            id(claim): claim for same_rule in rules if same_rule.id == rule.id for claim in same_rule.claims
-        }.values()
-        skipping = [claim for claim in claims if claim.skips]
+        claims = {id(claim): claim for same_rule in rules if same_rule.id == rule.id for claim in same_rule.claims}
+        skipping = [claim for claim in claims.values() if claim.skips]
         for number, claim in enumerate(skipping, 1):
             suffix = f" {number}" if len(skipping) > 1 else ""
             yield PossibleExemption(
@@ -68,14 +67,7 @@ def exemptions_with_doubt(exemptions: Iterable[PossibleExemption], doubt: str) -
 def with_unique_ids(exemptions: list[PossibleExemption]) -> list[PossibleExemption]:
     """Return the exemptions with unique IDs."""
     used: set[str] = set()
-    unique: list[PossibleExemption] = []
-    for exemption in exemptions:
-        name = exemption.id
-        while name in used:
-            name += " again"
-        used.add(name)
-        unique.append(exemption if name == exemption.id else replace(exemption, id=name))
-    return unique
+    return [replace(exemption, id=claim_id(exemption.id, used)) for exemption in exemptions]
 
 
 def _applies_to_rule(rule: AdmissionRule) -> Takes:

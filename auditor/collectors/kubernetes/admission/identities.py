@@ -129,11 +129,10 @@ def _accepted_refs(ref: str) -> str:
 def _wide_regexp(field: str, regexp: str) -> str | None:
     matched = globs(regexp)
     if not matched:
-        return (
+        reason = (
             f"The {field} expression `{regexp}` also matches longer values, because it is not anchored at both ends."
-            if is_unanchored(regexp)
-            else None
         )
+        return reason if is_unanchored(regexp) else None
     if "*" in matched or "" in matched:
         return f"The {field} expression `{regexp}` matches every {field}."
     if field == "issuer":

@@ -1,7 +1,6 @@
 """Recognizes public keys and certificates, and computes their fingerprints. It does not verify any signatures."""
 
 import base64
-import binascii
 import hashlib
 import re
 from typing import Literal
@@ -59,14 +58,9 @@ def _key(label: str, body: str, end: str) -> Key:
     encoded = "".join(body.split())
     try:
         der = base64.b64decode(encoded, validate=True)
-        info = (
-            public_key_info(der)
-            if label == end == "PUBLIC KEY"
-            else _of_certificate(der)
-            if label == end == "CERTIFICATE"
-            else b""
-        )
-    except binascii.Error, ValueError, IndexError:
+        read = {"PUBLIC KEY": public_key_info, "CERTIFICATE": _of_certificate}.get(label)
+        info = read(der) if read is not None and label == end else b""
+    except ValueError, IndexError:
         info = b""
     if not info:
         return Key("placeholder" if _PLACEHOLDER.search(body) or not encoded else "broken")

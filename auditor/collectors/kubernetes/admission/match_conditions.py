@@ -13,6 +13,7 @@ from auditor.collectors.kubernetes.admission.extent import (
     ALWAYS,
     NEVER,
     SOMETIMES,
+    YES,
     Applicability,
     all_of,
     never,
@@ -29,6 +30,7 @@ from auditor.readers.text.yaml import Node
 _LISTS = WordLists(__file__, "match_conditions.yaml")
 
 _NAMES = {"object.metadata.name", "request.name"}
+_NAMESPACES = ("request.namespace", "object.metadata.namespace", "namespaceObject.metadata.name")
 _CONTAINERS = "object.spec.template.spec.containers"
 _REQUIRED_FIELDS = _LISTS.words("required_fields")
 """Fields that every object has."""
@@ -37,12 +39,9 @@ _REQUIRED_FIELDS = _LISTS.words("required_fields")
 def constant_values(view: NamespaceView, operation: str, kind: str) -> dict[str, str]:
     """Return the values that are the same in all requests in question, by their path."""
     values = {"request.operation": operation, "object.kind": kind, "request.kind.kind": kind}
-    return (
-        values
-        if view.glob
-        else values
-        | dict.fromkeys(("request.namespace", "object.metadata.namespace", "namespaceObject.metadata.name"), view.name)
-    )
+    if not view.glob:
+        values |= dict.fromkeys(_NAMESPACES, view.name)
+    return values
 
 
 def meets_conditions(
@@ -60,17 +59,14 @@ def meets_conditions(
 def _expression(
     node: Node, view: NamespaceView, operation: str, location_of: Callable[[Node], At], description: str, kind: str
 ) -> Applicability:
-    expression = node.get("expression")
-    text = expression.text if expression is not None else ""
-    at = location_of(expression if expression is not None else node)
-    extent = evaluate_condition(text, view, operation, kind)
-    if extent == SOMETIMES:
-        return sometimes(f"{description} `{' '.join(text.split())[:100]}` exempts {kind}s that do not meet it", at)
-    return (
-        Applicability(ALWAYS, ALWAYS)
-        if extent == ALWAYS
-        else never(f"{description} `{' '.join(text.split())[:100]}` is never met in namespace `{view.name}`", at)
+    text, at = node.raw_text_at("expression"), location_of(node.get("expression") or node)
+    extent, condition = (
+        evaluate_condition(text, view, operation, kind),
+        f"{description} `{' '.join(text.split())[:100]}`",
     )
+    if extent == SOMETIMES:
+        return sometimes(f"{condition} exempts {kind}s that do not meet it", at)
+    return YES if extent == ALWAYS else never(f"{condition} is never met in namespace `{view.name}`", at)
 
 
 def evaluate_condition(text: str, view: NamespaceView, operation: str, kind: str = "Pod") -> int:
@@ -91,11 +87,8 @@ def evaluate_condition(text: str, view: NamespaceView, operation: str, kind: str
         left, right = term.parts
         if term.kind == "in" and left.value == "system:nodes" and right.path == "request.userInfo.groups":
             return False  # kubelets can only create mirror Pods
-        names = {
-            part.value
-            for part in (right.parts if term.kind == "in" and right.kind == "list" else (right,))
-            if part.kind == "literal"
-        }
+        operands = right.parts if term.kind == "in" and right.kind == "list" else (right,)
+        names = {part.value for part in operands if part.kind == "literal"}
         return term.kind == "!=" if left.path in _NAMES and view.lacks_names(names) else VARIES
 
     try:

@@ -6,7 +6,7 @@ Kubernetes' ValidatingAdmissionPolicy and Kyverno's ValidatingPolicy share this 
 from collections.abc import Callable, Sequence
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.analysis.kubernetes.values import items
+from auditor.analysis.kubernetes.values import is_set, items
 from auditor.collectors.kubernetes.admission.cel_validations import rejects_every_object
 from auditor.collectors.kubernetes.admission.extent import (
     NO,
@@ -23,7 +23,11 @@ from auditor.collectors.kubernetes.admission.match_conditions import meets_condi
 from auditor.collectors.kubernetes.admission.refusals import object_defects
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels
+from auditor.collectors.kubernetes.admission.selectors import (
+    NamespaceView,
+    is_selective,
+    match_namespace_selector,
+)
 from auditor.collectors.kubernetes.patterns.references import COMPLETED
 from auditor.collectors.kubernetes.policy_kind import Release
 from auditor.readers.text.yaml import Node
@@ -66,51 +70,31 @@ def validating_rule(
 
 def _match_resources(obj: Object, view: NamespaceView, operation: str, gvk: GroupVersionKind) -> Applicability:
     """Return whether the policy matches, and rejects, every object of the kind in a namespace."""
-    spec = obj.node.get("spec")
-    constraints = spec.get("matchConstraints") if spec is not None else None
-    if constraints is None or constraints.is_null:
+    constraints = obj.node.get("spec", "matchConstraints")
+    if not is_set(constraints):
         return never("it has no `matchConstraints`", obj.at())
     rules = [_rule(rule, operation, gvk, obj) for rule in items(constraints, "resourceRules")]
-    parts = [
-        any_of(rules) if rules else never("it has no `resourceRules`", obj.at(constraints)),
-        *(
-            none_of(
-                _match_exclusion(rule, operation, gvk, obj, view),
-                f"its `excludeResourceRules` exclude {gvk.kind}s",
-                obj.at(rule),
-            )
-            for rule in items(constraints, "excludeResourceRules")
-        ),
-        meets_conditions(items(spec, "matchConditions"), view, operation, obj.at, "its match condition", gvk.kind),
-        selected_objects(constraints, view, obj),
-    ]
-    validations = list(items(spec, "validations"))
-    parts.append(
-        rejects_every_object(validations, view, operation, obj.at, gvk)
-        if validations
-        else never("it has no `validations`", obj.at())
-    )
-    return all_of(parts)
+    parts = [any_of(rules) if rules else never("it has no `resourceRules`", obj.at(constraints))]
+    for rule in items(constraints, "excludeResourceRules"):
+        excluded = NO if view.lacks_names(rule.texts_at("resourceNames")) else _rule(rule, operation, gvk, obj)
+        parts.append(none_of(excluded, f"its `excludeResourceRules` exclude {gvk.kind}s", obj.at(rule)))
+    conditions = items(obj.node, "spec", "matchConditions")
+    parts.append(meets_conditions(conditions, view, operation, obj.at, "its match condition", gvk.kind))
+    parts.append(selected_objects(constraints, view, obj))
+    if validations := list(items(obj.node, "spec", "validations")):
+        return all_of([*parts, rejects_every_object(validations, view, operation, obj.at, gvk)])
+    return all_of([*parts, never("it has no `validations`", obj.at())])
 
 
 def selected_objects(constraints: Node, view: NamespaceView, obj: Object, noun: str = "objects") -> Applicability:
     """Return whether `namespaceSelector` and `objectSelector` select the objects of a namespace."""
     selector, of_objects = constraints.get("namespaceSelector"), constraints.get("objectSelector")
     parts: list[Applicability] = []
-    if selector is not None and not selector.is_null and not is_empty(selector):
-        extent = match_labels(selector, view)
-        text = f"its `namespaceSelector` does not select namespace `{view.name}`"
-        why = () if extent.low else (Reason(text, obj.at(selector), other_namespace=True),)
-        parts.append(Applicability(extent.low, extent.high, why, extent.doubts))
-    if of_objects is not None and not of_objects.is_null and not is_empty(of_objects):
+    if is_selective(selector):
+        parts.append(match_namespace_selector(selector, view, obj.at(selector)))
+    if is_selective(of_objects):
         parts.append(sometimes(f"its `objectSelector` selects only {noun} with certain labels", obj.at(of_objects)))
     return all_of(parts)
-
-
-def _match_exclusion(
-    node: Node, operation: str, gvk: GroupVersionKind, obj: Object, view: NamespaceView
-) -> Applicability:
-    return NO if view.lacks_names(node.texts_at("resourceNames")) else _rule(node, operation, gvk, obj)
 
 
 def _rule(node: Node, operation: str, gvk: GroupVersionKind, obj: Object) -> Applicability:

@@ -27,8 +27,6 @@ def categorize(predicate_type: str) -> tuple[Predicate, str]:
         return "other", ""
     for pattern, predicate in _MEANT:
         if pattern.search(predicate_type):
-            return (
-                predicate,
-                f"it requires predicate type `{predicate_type[:100]}`, which no attestation of this kind has",
-            )
+            reason = f"it requires predicate type `{predicate_type[:100]}`, which no attestation of this kind has"
+            return predicate, reason
     return "other", "" if "://" in predicate_type else f"`{predicate_type[:100]}` is not a valid predicate type"

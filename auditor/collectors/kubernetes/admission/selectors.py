@@ -1,11 +1,13 @@
 """Namespaces with the labels that are known, and the label selectors that match them."""
 
 from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import TypeGuard
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.collectors.kubernetes.admission.deployments import Deployments
-from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, YES, Applicability
+from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, YES, Applicability, Reason
 from auditor.collectors.kubernetes.patterns.automata import (
     STAR,
     Chars,
@@ -16,6 +18,7 @@ from auditor.collectors.kubernetes.patterns.automata import (
     search,
     wildcard,
 )
+from auditor.model.place import At
 from auditor.readers.text.yaml import Node
 
 NAME_LABEL = "kubernetes.io/metadata.name"
@@ -119,16 +122,19 @@ def match_labels(selector: Node, view: NamespaceView) -> Applicability:
     return Applicability(low, high, (), tuple(doubts)) if doubts else YES
 
 
+def match_namespace_selector(selector: Node, view: NamespaceView, at: At) -> Applicability:
+    """Return whether the `namespaceSelector` of a policy matches a namespace, with the reason if it may not."""
+    extent, text = match_labels(selector, view), f"its `namespaceSelector` does not select namespace `{view.name}`"
+    return replace(extent, why=() if extent.low else (Reason(text, at, other_namespace=True),))
+
+
 def requirements(selector: Node) -> Iterator[tuple[str, str, list[str]]]:
     """Return (key, operator, values) for each requirement of a label selector."""
     for key, value in selector.pairs("matchLabels"):
         yield key, "In", [value.text]
     for expression in selector.children("matchExpressions"):
-        yield (
-            expression.raw_text_at("key"),
-            expression.raw_text_at("operator"),
-            [v.text for v in expression.children("values")],
-        )
+        values = [value.text for value in expression.children("values")]
+        yield expression.raw_text_at("key"), expression.raw_text_at("operator"), values
 
 
 def find_plain_names(patterns: Collection[str]) -> frozenset[str] | None:
@@ -145,9 +151,9 @@ def find_selected_names(selector: Node | None) -> frozenset[str] | None:
     return None
 
 
-def is_empty(selector: Node) -> bool:
-    """Return whether a selector matches everything."""
-    return next(requirements(selector), None) is None
+def is_selective(selector: Node | None) -> TypeGuard[Node]:
+    """Return whether a selector is set and has a requirement. An empty one matches everything."""
+    return selector is not None and any(requirements(selector))
 
 
 def is_met(operator: str, value: str | None, values: list[str]) -> bool:

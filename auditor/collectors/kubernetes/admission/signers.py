@@ -26,18 +26,11 @@ def signers(context: CollectContext) -> Iterator[tuple[str, Fact] | Gap]:
         if fingerprint is None:
             values = (spec.public_key,)
             yield Gap("signer.fingerprint", identity, reason, "signer.unreadable-key", values=values, source=at.source)
-        issuer = [*listed_matches(spec.issuer), spec.issuer][0]
-        yield (
-            identity,
-            Signer(
-                at=at,
-                name=spec.name,
-                fingerprint=fingerprint,
-                issuer=issuer,
-                identity=spec.identity,
-                identities=listed_matches(spec.identity),
-            ),
+        issuer, identities = [*listed_matches(spec.issuer), spec.issuer][0], listed_matches(spec.identity)
+        signer = Signer(
+            at=at, name=spec.name, fingerprint=fingerprint, issuer=issuer, identity=spec.identity, identities=identities
         )
+        yield identity, signer
 
 
 def _fingerprint(spec: SignerSpec, context: CollectContext) -> tuple[str | None, str]:
@@ -47,8 +40,6 @@ def _fingerprint(spec: SignerSpec, context: CollectContext) -> tuple[str | None,
         return None, sentence(f"{spec.public_key}: {error.reason}")
     keys = read_keys(decode_text(document.data).text)
     if len(keys) != 1 or keys[0].state != "parsed":
-        return (
-            None,
-            f"{spec.public_key} contains {'several keys' if len(keys) > 1 else f'a {keys[0].state} key'}, not one public key.",
-        )
+        content = "several keys" if len(keys) > 1 else f"a {keys[0].state} key"
+        return None, f"{spec.public_key} contains {content}, not one public key."
     return keys[0].fingerprint, ""

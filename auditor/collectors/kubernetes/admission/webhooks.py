@@ -15,7 +15,7 @@ from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes, excluded_requests
 from auditor.collectors.kubernetes.admission.extent import NO, SOMETIMES, YES, Applicability, never
 from auditor.collectors.kubernetes.admission.selections import name_conditions, name_selector
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_selective, match_labels
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.readers.text.yaml import Node
@@ -70,7 +70,7 @@ class Webhook(Struct, frozen=True):
             where = self.object.at(self.node.get("namespaceSelector"))
             yield exemption("namespaceSelector", where, how, excluded_requests(excluded))
         objects = self.node.get("objectSelector")
-        if objects is not None and not objects.is_null and not is_empty(objects):
+        if is_selective(objects):
             how = "The `objectSelector` of the webhook excludes Pods with certain labels"
             yield exemption("objectSelector", self.object.at(objects), how, some_requests, *name_selector(objects))
         conditions = list(items(self.node, "matchConditions"))
@@ -108,9 +108,7 @@ def _selector_part(selector: Node | None, *, leaves_out: bool) -> Node | None:
         entries["matchLabels"] = labels
     expressions = selector.entries.get("matchExpressions")
     selected_expressions = [
-        e
-        for e in items(selector, "matchExpressions")
-        if ((o := e.get("operator")) is not None and o.text in _LEAVES_OUT) is leaves_out
+        each for each in items(selector, "matchExpressions") if (each.text_at("operator") in _LEAVES_OUT) is leaves_out
     ]
     if expressions is not None and selected_expressions:
         entries["matchExpressions"] = replace(expressions, items=selected_expressions)

@@ -5,7 +5,7 @@ verification if its owner has the same image, because the owner was already veri
 receive the owners.
 """
 
-from collections.abc import Callable, Iterator
+from collections.abc import Collection, Iterator
 
 from auditor.analysis.kubernetes.objects import Manifests, doubt_gap
 from auditor.analysis.kubernetes.values import items
@@ -52,8 +52,9 @@ _OWNERS = (
     ("apps", "daemonsets"),
     ("apps", "statefulsets"),
     ("", "replicationcontrollers"),
+    ("batch", "jobs"),
+    ("batch", "cronjobs"),
 )
-_BATCH = (("batch", "jobs"), ("batch", "cronjobs"))
 
 
 class Connaisseur:
@@ -79,45 +80,39 @@ class Connaisseur:
         """Return each rule with the images for which it is the most specific, and a rule that rejects all other
         images."""
         for configuration in self.configurations(identities):
-            doubts = (
-                ["several files configure Connaisseur, and it is unknown which one the cluster uses"]
-                if len(self._read) > 1
-                else []
-            )
+            doubts = []
+            if len(self._read) > 1:
+                doubts.append("several files configure Connaisseur, and it is unknown which one the cluster uses")
             try:
                 compared = Rules([rule.pattern for rule in configuration.rules])
             except TooComplex, ValueError:
-                compared, doubts = (
-                    Rules([]),
-                    [*doubts, "the patterns of the Connaisseur rules are invalid or too complex to compare"],
-                )
+                compared = Rules([])
+                doubts.append("the patterns of the Connaisseur rules are invalid or too complex to compare")
             for number, rule in enumerate(configuration.rules):
                 if not rule.denies:
-                    yield self._build_verification_rule(
-                        configuration, rule, compared, _only_rule(compared, number), doubts
-                    )
+                    yield self._build_verification_rule(configuration, rule, compared, {number}, doubts)
             if any(not rule.denies and not rule.unverified for rule in configuration.rules):
                 denying = {None, *(number for number, rule in enumerate(configuration.rules) if rule.denies)}
-                yield self._build_verification_rule(
-                    configuration, None, compared, _one_of_rules(compared, denying), doubts
-                )
+                yield self._build_verification_rule(configuration, None, compared, denying, doubts)
 
     def _build_verification_rule(
         self,
         configuration: Configuration,
         rule: Rule | None,
         compared: Rules,
-        decides: Callable[[int], bool],
+        winners: Collection[int | None],
         doubts: list[str],
     ) -> AdmissionRule:
+        """Return a rule for the images whose most specific rule has one of the numbers in `winners`."""
         at = configuration.at(rule.node if rule is not None else None)
+        claim = Claim(compared.references, [], at, at, lambda matching: compared.winner(matching) in winners)
         return AdmissionRule(
             id=rule.id if rule is not None else id_prefix(configuration.id),
             policy_kind=configuration.object.kind,
             policy_name=configuration.object.name,
             rule_name=rule.pattern if rule is not None else "",
             at=at,
-            claims=[Claim(compared.references, [], at, at, decides)] if compared.references else [],
+            claims=[claim] if compared.references else [],
             tape=NAMED,
             applies_to=self.sees,
             rejects=lambda _view, _modern: self._denies(),
@@ -132,12 +127,8 @@ class Connaisseur:
         """Return whether Connaisseur receives every Pod in the namespace."""
         webhook = self.controller.webhook
         if webhook is not None:
-            return all_of(
-                [
-                    webhook.takes_in(view, f"is not selected by the webhook of Connaisseur (`{LABEL}`)"),
-                    self._match_webhook(webhook.node, operation, webhook.failure_at),
-                ]
-            )
+            selected = webhook.takes_in(view, f"is not selected by the webhook of Connaisseur (`{LABEL}`)")
+            return all_of([selected, self._match_webhook(webhook.node, operation, webhook.failure_at)])
         if not self.controller.certain and self.controller.values is None:
             return uncertain(
                 "the webhook of Connaisseur, which selects the namespaces, may be in a file that could not be read"
@@ -159,28 +150,19 @@ class Connaisseur:
         if not _matches_resource(rules, "", "pods", operation):
             return never(f"the webhook of Connaisseur does not match Pods on {operation}", at)
         if operation == "UPDATE" and not _matches_resource(rules, "", f"pods/{DEBUGGING}", operation):
-            return never(
-                (
-                    f"the webhook of Connaisseur does not match pods/{DEBUGGING}, so containers that are added to a "
-                    "running Pod are not verified"
-                ),
-                at,
-            )
+            effect = "containers that are added to a running Pod are not verified"
+            return never(f"the webhook of Connaisseur does not match pods/{DEBUGGING}, so {effect}", at)
         if (
             self.controller.flag("AUTOMATIC_CHILD_APPROVAL", "true") in {"false", "0", "f"}
             or self.controller.flag("RESOURCE_VALIDATION_MODE", "all") == "podsonly"
         ):
             return YES
-        missing = [
-            resource
-            for group, resource in (*_OWNERS, *_BATCH)
-            if not _matches_resource(rules, group, resource, operation)
-        ]
+        missing = [resource for group, resource in _OWNERS if not _matches_resource(rules, group, resource, operation)]
         if missing:
-            return never(
-                f"Connaisseur verifies only the owners of Pods, but its webhook does not match {', '.join(missing)}",
-                at,
+            reason = (
+                f"Connaisseur verifies only the owners of Pods, but its webhook does not match {', '.join(missing)}"
             )
+            return never(reason, at)
         return YES
 
     def _denies(self) -> Applicability:
@@ -230,11 +212,10 @@ class Connaisseur:
                 )
                 for attestor in trust_roots(rule, lookup):
                     yield from attestor_fact(configuration, rule.id, attestor)
-            where = at if at is not None else configuration.at()
             yield from admission_policy(
                 configuration,
                 CONNAISSEUR,
-                where,
+                at or configuration.at(),
                 (effective, reason),
                 namespace=configuration.object.namespace,
                 timeout=MOST_SECONDS,
@@ -244,28 +225,17 @@ class Connaisseur:
             )
 
 
-def _only_rule(compared: Rules, number: int) -> Callable[[int], bool]:
-    return lambda matching: compared.winner(matching) == number
-
-
-def _one_of_rules(compared: Rules, numbers: set[int | None]) -> Callable[[int], bool]:
-    return lambda matching: compared.winner(matching) in numbers
-
-
 def _matches_resource(rules: list[Node], group: str, resource: str, operation: str) -> bool:
     """Return whether the rules of a webhook match a resource. `*` matches all resources, `pods/*` all subresources of
     Pods, and `*/*` everything."""
     kind, _, part = resource.partition("/")
     names = {resource, "*/*", f"{kind}/*", f"*/{part}"} if part else {resource, "*", "*/*"}
 
-    def texts(rule: Node, key: str) -> set[str]:
-        return {item.text for item in rule.children(key)}
-
     return any(
-        names & texts(rule, "resources")
-        and {group, "*"} & texts(rule, "apiGroups")
-        and {"v1", "*"} & texts(rule, "apiVersions")
-        and {operation, "*"} & texts(rule, "operations")
+        names & {*rule.texts_at("resources")}
+        and {group, "*"} & {item.text for item in rule.children("apiGroups")}
+        and {"v1", "*"} & {*rule.texts_at("apiVersions")}
+        and {operation, "*"} & {*rule.texts_at("operations")}
         for rule in rules
     )
 

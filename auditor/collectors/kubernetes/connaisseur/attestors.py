@@ -5,7 +5,12 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.attestors import KeyLookup, TrustedAttestor, attestors_in_secret
+from auditor.collectors.kubernetes.admission.attestors import (
+    KeyLookup,
+    TrustedAttestor,
+    attestor_in_kms,
+    attestors_in_secret,
+)
 from auditor.collectors.kubernetes.admission.identities import make_identity, split_identity
 from auditor.collectors.kubernetes.admission.keys import read_keys
 from auditor.collectors.kubernetes.connaisseur.configuration import Rule
@@ -20,8 +25,7 @@ def trust_roots(rule: Rule, lookup: KeyLookup) -> Iterator[TrustedAttestor]:
     sets.
     """
     name = rule.node.text_at("with", "trustRoot") or "default"
-    required_node = rule.option("required")
-    required = [node.text for node in (required_node.children() if required_node is not None else ())]
+    required = [node.text for node in rule.node.children("with", "required")]
     threshold = _number(rule.option("threshold"))
     roots = list(enumerate(items(rule.validator, "trustRoots"), 1))
     if name != "*":
@@ -47,20 +51,19 @@ def _root(root: Node, rule: Rule, lookup: KeyLookup) -> TrustedAttestor:
         root,
         "signature",
         "notary" if rule.kind in {"notaryv1", "notation"} else "key",
-        ignores_transparency_log=_is_disabled(rule, "verifyInTransparencyLog"),
+        ignores_transparency_log=rule.node.boolean_at("with", "verifyInTransparencyLog") is False,
     )
     keyless = root.get("keyless")
     if keyless is not None and keyless.kind == "map":
         identity = make_identity(
             *(keyless.text_at(key) for key in ("issuer", "issuerRegex", "subject", "subjectRegex"))
         )
-        ignores = _is_disabled(rule, "verifySCT")
+        identities, ignores = (
+            split_identity(identity, literally=True),
+            rule.node.boolean_at("with", "verifySCT") is False,
+        )
         return replace(
-            base,
-            node=keyless,
-            form="keyless",
-            identities=split_identity(identity, literally=True),
-            ignores_certificate_transparency=ignores,
+            base, node=keyless, form="keyless", identities=identities, ignores_certificate_transparency=ignores
         )
     value = next((v for key in ("key", "cert") if (v := root.get(key)) is not None and v.text), root)
     base = replace(base, node=value)
@@ -69,14 +72,9 @@ def _root(root: Node, rule: Rule, lookup: KeyLookup) -> TrustedAttestor:
         namespace, _, name = reference.removeprefix("k8s://").partition("/")
         return attestors_in_secret(base, namespace, name, lookup)[0]
     if "://" in reference[:20]:
-        return replace(base, form="kms", reference=reference, unread=f"the key is stored in `{reference}`")
+        return attestor_in_kms(base, reference)
     key = read_keys(reference)[0]
     return replace(base, key=key, key_state=key.state)
-
-
-def _is_disabled(rule: Rule, key: str) -> bool:
-    value = rule.option(key)
-    return value is not None and value.boolean_at() is False
 
 
 def _number(node: Node | None) -> int:

@@ -6,6 +6,7 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
+from auditor.collectors.kubernetes.object_ids import claim_id
 from auditor.collectors.kubernetes.patterns.automata import TooComplex
 from auditor.collectors.kubernetes.patterns.globs import expand
 from auditor.model.ids import join_id
@@ -62,10 +63,7 @@ def read_configuration(obj: Object, identity: str, root: Node, *, complete: bool
     reader = Reader(obj.document)
     validators = {name.text: v for v in items(root, "validators") if (name := v.get("name")) is not None}
     used: set[str] = set()
-    for node in items(root, "policy"):
-        rule = _rule(node, identity, validators, used)
-        used.add(rule.id)
-        configuration.rules.append(rule)
+    configuration.rules.extend(_rule(node, identity, validators, used) for node in items(root, "policy"))
     for message, node in (
         *_configuration_defects(root, complete=complete),
         *(defect for v in validators.values() for defect in _validator_defects(v)),
@@ -78,20 +76,16 @@ def read_configuration(obj: Object, identity: str, root: Node, *, complete: bool
 
 def _rule(node: Node, identity: str, validators: dict[str, Node], used_ids: set[str]) -> Rule:
     pattern, name = node.text_at("pattern"), node.text_at("validator") or "default"
-    part = join_id(identity, pattern)
-    while part in used_ids:
-        part += " again"
     validator = validators.get(name)
     kind = text_of(validator, "type")
-    approve = validator.get("approve") if validator is not None else None
-    approves = approve is not None and approve.boolean_at() is True
+    approves = validator is not None and validator.boolean_at("approve") is True
     unverified = ""
     if kind == "static" and approves:
         unverified = f"its validator `{name}` approves every image"
     elif kind == "notation" and node.text_at("with", "verificationLevel") == "audit":
         unverified = "its `verificationLevel` is audit, so images with an invalid signature are admitted"
     return Rule(
-        id=part,
+        id=claim_id(join_id(identity, pattern), used_ids),
         pattern=pattern,
         node=node,
         validator=validator,
@@ -137,16 +131,11 @@ def _validator_defects(validator: Node) -> Iterator[tuple[str, Node]]:
         yield f"validator `{name}` has no `trustRoots`", validator
     for root in roots:
         forms = [
-            key
-            for key in ("key", "cert", "keyless")
-            if (value := root.get(key)) is not None and (value.text or value.entries)
+            key for key in ("key", "cert", "keyless") if (value := root.get(key)) and (value.text or value.entries)
         ]
         if len(forms) != 1:
-            yield (
-                f"a trust root of validator `{name}` "
-                + (f"combines {' and '.join(forms)}" if forms else "has neither key, cert nor keyless"),
-                root,
-            )
+            defect = f"combines {' and '.join(forms)}" if forms else "has neither key, cert nor keyless"
+            yield f"a trust root of validator `{name}` {defect}", root
         for attribute in ("issuer", "subject") if forms == ["keyless"] else ():
             if not any(root.text_at("keyless", key) for key in (attribute, attribute + "Regex")):
                 yield f"a keyless trust root of validator `{name}` has no `{attribute}`", root

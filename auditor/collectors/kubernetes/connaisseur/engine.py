@@ -55,11 +55,7 @@ def configurations(manifests: Manifests) -> Iterator[FoundConfiguration]:
     for obj in manifests.objects:
         values = connaisseur_values(obj)
         application = values.get("application") if values is not None else None
-        if (
-            application is not None
-            and application.entries is not None
-            and ({"validators", "policy"} & set(application.entries))
-        ):
+        if application is not None and (application.get("validators") or application.get("policy")):
             yield FoundConfiguration(obj, application, whole=False)
 
 
@@ -67,12 +63,7 @@ def find_invalid_configurations(manifests: Manifests) -> Iterator[Object]:
     """Return the ConfigMaps with a configuration that is not valid YAML."""
     for obj in manifests.objects:
         value = obj.node.get("data", "config.yaml") if is_connaisseur_config_map(obj) else None
-        if (
-            value is not None
-            and value.kind == "scalar"
-            and b"validators" in value.text.encode()
-            and _parse_configuration(value, obj.document) is None
-        ):
+        if value is not None and "validators" in value.text and _parse_configuration(value, obj.document) is None:
             yield obj
 
 
@@ -108,33 +99,19 @@ class ConnaisseurSettings(Struct, frozen=True):
     @property
     def mode(self) -> str:
         """Return `namespacedValidation.mode` from the values of the chart. The default is `ignore`."""
-        mode = (
-            self.values[1].get("application", "features", "namespacedValidation", "mode")
-            if self.values is not None
-            else None
-        )
-        return mode.text if mode is not None and mode.text else "ignore"
+        values = self.values[1] if self.values is not None else None
+        return (values and values.raw_text_at("application", "features", "namespacedValidation", "mode")) or "ignore"
 
     def failure_policy(self) -> tuple[Literal["Fail", "Ignore"] | None, str, At | None]:
         """Return (effective failure policy, reason, location if it is Ignore)."""
         if self.webhook is not None:
             policy = self.webhook.failure_policy
-            return (
-                policy,
-                f"the failure policy of the webhook is {policy}",
-                self.webhook.failure_at if policy == "Ignore" else None,
-            )
-        if (
-            self.values is not None
-            and (value := self.values[1].get("kubernetes", "webhook", "failurePolicy")) is not None
-            and value.text
-        ):
-            chart_policy: Literal["Fail", "Ignore"] = "Ignore" if value.text == "Ignore" else "Fail"
-            return (
-                chart_policy,
-                f"the values of the chart set {chart_policy}",
-                self.values[0].at(value) if chart_policy == "Ignore" else None,
-            )
+            at = self.webhook.failure_at if policy == "Ignore" else None
+            return policy, f"the failure policy of the webhook is {policy}", at
+        if self.values and (value := self.values[1].get("kubernetes", "webhook", "failurePolicy")) and value.text:
+            if value.text == "Ignore":
+                return "Ignore", "the values of the chart set Ignore", self.values[0].at(value)
+            return "Fail", "the values of the chart set Fail", None
         if not self.certain:
             return None, "the webhook of Connaisseur may be in a file that could not be read", None
         return "Fail", "the default of the chart is Fail", None
@@ -199,9 +176,6 @@ def _flags(
                 if secret is not None:
                     yield name, (secret.strip(), obj.at())
     for variable in items(container, "env"):
-        if (
-            deployment is not None
-            and variable.text_at("name") in FLAGS
-            and (value := variable.get("value")) is not None
-        ):
-            yield variable.text_at("name"), (value.text, deployment.at(value))
+        name, value = variable.text_at("name"), variable.get("value")
+        if deployment is not None and name in FLAGS and value is not None:
+            yield name, (value.text, deployment.at(value))

@@ -50,12 +50,9 @@ def policy_attestations(nodes: Iterable[Node]) -> Iterator[PolicyAttestation]:
     """Return the attestations that an ImageValidatingPolicy defines."""
     for number, node in enumerate(nodes, 1):
         for form in ("intoto", "referrer"):
-            type_node = node.get(form, "type")
-            if type_node is not None:
-                predicate, error = categorize(type_node.text)
-                yield PolicyAttestation(
-                    number, node.raw_text_at("name"), form, type_node.text, predicate, error, type_node
-                )
+            if (type_node := node.get(form, "type")) is not None:
+                name, text = node.raw_text_at("name"), type_node.text
+                yield PolicyAttestation(number, name, form, text, *categorize(text), type_node)
                 break
 
 
@@ -64,16 +61,7 @@ def rule_attestations(rule: Rule) -> list[EntryAttestation]:
     attestations: list[EntryAttestation] = []
     for entry in rule.entries:
         for node in entry.attestations:
-            type_node = next(
-                (value for key in ("type", "predicateType") if (value := node.get(key)) is not None and value.text),
-                None,
-            )
-            text = type_node.text if type_node is not None else ""
-            predicate, error = categorize(text)
-            at = type_node if type_node is not None else node
-            attestations.append(
-                EntryAttestation(
-                    len(attestations) + 1, entry, node, at, text, predicate, error, list(items(node, "attestors"))
-                )
-            )
+            at = next((value for key in ("type", "predicateType") if (value := node.get(key)) and value.text), node)
+            number, attestors = len(attestations) + 1, list(items(node, "attestors"))
+            attestations.append(EntryAttestation(number, entry, node, at, at.text, *categorize(at.text), attestors))
     return attestations

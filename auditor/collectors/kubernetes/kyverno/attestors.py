@@ -12,6 +12,7 @@ from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.attestors import (
     KeyLookup,
     TrustedAttestor,
+    attestor_in_kms,
     attestors_in_secret,
     attestors_in_text,
     keep_joint_groups,
@@ -78,12 +79,8 @@ def _set_attestors(
     groups = [_entry_attestors(e, rule, entry, lookup, depth) for e in items(node, "entries")]
     expanded = sum(max(1, len(g)) for g in groups) if len(groups) == 1 else len(groups)
     count = node.get("count")
-    required = (
-        int(count.text)
-        if count is not None and count.tag == "int" and count.text.isdigit() and len(count.text) < 6
-        else expanded
-    )
-    alternatives = max(0, expanded - required)
+    has_count = count is not None and count.tag == "int" and count.text.isdigit() and len(count.text) < 6
+    alternatives = max(0, expanded - int(node.text_at("count"))) if has_count else 0
     for group in groups:
         yield [replace(t, alternatives=t.alternatives + alternatives) for t in group]
 
@@ -93,20 +90,18 @@ def _entry_attestors(node: Node, rule: Rule, entry: Entry, lookup: KeyLookup, de
     if nested is not None and nested.kind == "map" and depth < _MAX_NESTING:
         inner = list(_set_attestors(nested, rule, entry, lookup, depth + 1))
         return [replace(t, path=f".{n}{t.path}") for n, group in enumerate(inner, 1) for t in group]
-    notary, literally = entry.kind == "Notary", entry.kind == "SigstoreBundle"
     for form in ("keys", "keyless", "certificates"):
         value = node.get(form)
-        if value is not None and value.kind == "map":
-            attestors = (
-                _keys(value, rule, lookup)
-                if form == "keys"
-                else [replace(_base(value, "keyless"), identities=split_identity(identity(value), literally=literally))]
-                if form == "keyless"
-                else _certificates(value, rule, lookup)
-            )
-            repository = node.text_at("repository") or entry.node.text_at("repository")
-            attestors = [replace(t, proof_repository=repository) for t in attestors]
-            return [replace(t, form="notary") for t in attestors] if notary else attestors
+        if value is None or value.kind != "map":
+            continue
+        if form == "keyless":
+            identities = split_identity(identity(value), literally=entry.kind == "SigstoreBundle")
+            attestors = [replace(_base(value, "keyless"), identities=identities)]
+        else:
+            attestors = _keys(value, rule, lookup) if form == "keys" else _certificates(value, rule, lookup)
+        repository = node.text_at("repository") or entry.node.text_at("repository")
+        attestors = [replace(t, proof_repository=repository) for t in attestors]
+        return [replace(t, form="notary") for t in attestors] if entry.kind == "Notary" else attestors
     return [TrustedAttestor("", node, "", "none")]
 
 
@@ -128,7 +123,7 @@ def _keys(node: Node, rule: Rule, lookup: KeyLookup) -> list[TrustedAttestor]:
         name, namespace = secret.text_at("name"), secret.text_at("namespace")
         return attestors_in_secret(base, namespace, name, lookup)
     if kms is not None and kms.text:
-        return [replace(base, form="kms", reference=kms.text, unread=f"the key is stored in `{kms.text}`")]
+        return [attestor_in_kms(base, kms.text)]
     return [replace(base, key=Key("broken"), key_state="broken")]
 
 
@@ -143,7 +138,7 @@ def attestors_from_text(base: TrustedAttestor, text: str, rule: Node, lookup: Ke
     if match[1] == "k8s":
         namespace, _, name = text.removeprefix("k8s://").partition("/")
         return attestors_in_secret(base, namespace, name, lookup)
-    return [replace(base, form="kms", reference=text, unread=f"the key is stored in `{text}`")]
+    return [attestor_in_kms(base, text)]
 
 
 def _variable(base: TrustedAttestor, text: str, rule: Node, lookup: KeyLookup) -> list[TrustedAttestor]:
@@ -161,13 +156,12 @@ def _variable(base: TrustedAttestor, text: str, rule: Node, lookup: KeyLookup) -
             continue
         source = context.get("configMap")
         namespace, name = text_of(source, "namespace"), text_of(source, "name")
-        if source is None or "request." in (
-            namespace + name + context.text_at("apiCall", "urlPath") + context.text_at("variable", "jmesPath")
+        if "request." in namespace + name or (source is None and "request." in context.text_at("apiCall", "urlPath")):
+            return [chosen_by_tenant]
+        if source is None or "request." in context.text_at("apiCall", "urlPath") + context.text_at(
+            "variable", "jmesPath"
         ):
-            tenant = "request." in namespace + name or (
-                source is None and "request." in context.text_at("apiCall", "urlPath")
-            )
-            return [chosen_by_tenant if tenant else unknown]
+            return [unknown]
         field = text.partition(".data.")[2].strip(" }")
         text_of_key = lookup.text("ConfigMap", namespace, name, field) if field else None
         if text_of_key is not None:

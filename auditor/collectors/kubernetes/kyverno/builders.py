@@ -50,6 +50,16 @@ class AcceptedBuilders(Struct, frozen=True):
 ANY_BUILDER = AcceptedBuilders()
 
 
+def _weak(reason: str, node: Node) -> AcceptedBuilders:
+    """Return the result of a condition that seems to restrict the builder, but does not."""
+    return AcceptedBuilders(remarks=((reason, node),))
+
+
+def _unmet(reason: str, node: Node) -> AcceptedBuilders:
+    """Return the result of a condition that is never met."""
+    return AcceptedBuilders(never=((reason, node),))
+
+
 class Context(Struct, frozen=True):
     """The variables of a condition."""
 
@@ -67,7 +77,7 @@ def accepted_builders(attestation: Node, predicate_type: str, variables: set[str
         any_conditions, all_conditions = [list(items(block, key)) for key in ("any", "all")]
         any_node = block.get("any")
         if any_node is not None and any_node.items == []:
-            blocks.append(AcceptedBuilders(never=(("an `any` list is empty and therefore never met", any_node),)))
+            blocks.append(_unmet("an `any` list is empty and therefore never met", any_node))
         if any_conditions:
             blocks.append(_unite_builders([_condition(c, context) for c in any_conditions], block))
         blocks.extend(_condition(c, context) for c in all_conditions)
@@ -109,11 +119,8 @@ def _condition(node: Node, context: Context) -> AcceptedBuilders:
     if (regex := _REGEX.match(inner)) is not None:
         return _regex_condition(regex[2], regex[3].strip("'\" {}").strip(), op, value, node, context)
     if (partial := _PARTIAL.match(inner)) is not None:
-        return (
-            AcceptedBuilders(remarks=((f"`{partial[1]}` accepts every builder ID that matches, not only one", node),))
-            if "builder" in inner
-            else ANY_BUILDER
-        )
+        reason = f"`{partial[1]}` accepts every builder ID that matches, not only one"
+        return _weak(reason, node) if "builder" in inner else ANY_BUILDER
     alternatives = [part.strip() for part in inner.split("||")]
     if not all(_PATH.match(part) or _LITERAL.match(part) for part in alternatives):
         return _unsupported_result(inner)
@@ -122,17 +129,13 @@ def _condition(node: Node, context: Context) -> AcceptedBuilders:
 
 def _missing_path(path: str, node: Node, context: Context) -> AcceptedBuilders:
     """Return the result of a condition on a path that the attestation does not contain."""
-    reason = f"`{path[:100]}` does not exist; the path starts inside the predicate, so use `{context.path}`"
-    return AcceptedBuilders(never=((reason, node),))
+    return _unmet(f"`{path[:100]}` does not exist; the path starts inside the predicate, so use `{context.path}`", node)
 
 
 def _unsupported_result(text: str) -> AcceptedBuilders:
     """Return the result of an expression that `auditor` cannot evaluate. It matters only if it can read the builder."""
-    return (
-        AcceptedBuilders(unsure=f"`auditor` does not support the expression `{' '.join(text.split())[:100]}`")
-        if "builder" in text
-        else ANY_BUILDER
-    )
+    reason = f"`auditor` does not support the expression `{' '.join(text.split())[:100]}`"
+    return AcceptedBuilders(unsure=reason) if "builder" in text else ANY_BUILDER
 
 
 def _path_condition(
@@ -144,48 +147,33 @@ def _path_condition(
     resolving = [path for path in paths if context.known(path)]
     shown = f"`{' || '.join(alternatives)[:100]}`"
     if not resolving and not literals:
-        return AcceptedBuilders(
-            never=(
-                (
-                    f"{shown} does not exist; the path starts inside the predicate, so use `{context.path}`",
-                    node,
-                ),
-            )
-        )
+        return _missing_path(" || ".join(alternatives), node, context)
     accepted = _equality_values(op, value)
     if literals and accepted is not None and any(_fits(literal, accepted) for literal in literals[:1]):
         if not resolving or context.path in resolving:
-            return AcceptedBuilders(
-                remarks=((f"{shown} has a default value, so it also accepts provenance that names no builder", node),)
-            )
+            return _weak(f"{shown} has a default value, so it also accepts provenance that names no builder", node)
         return ANY_BUILDER
     if not resolving:
-        return AcceptedBuilders(never=((f"{shown} does not exist, and its default does not meet the condition", node),))
+        return _unmet(f"{shown} does not exist, and its default does not meet the condition", node)
+    if context.path not in resolving:
+        return ANY_BUILDER
     if resolving != [context.path]:
-        return (
-            ANY_BUILDER
-            if context.path not in resolving
-            else AcceptedBuilders(remarks=((f"{shown} accepts another field in place of the builder", node),))
-        )
+        return _weak(f"{shown} accepts another field in place of the builder", node)
     return _id_condition(op, value, accepted, node)
 
 
 def _id_condition(op: str, value: Node | None, accepted: list[str] | None, node: Node) -> AcceptedBuilders:
     """Return the builders that a comparison with the builder ID accepts."""
     if accepted is None:
-        return AcceptedBuilders(
-            remarks=((f"operator {op} does not restrict the builder" if op else "the condition has no operator", node),)
-        )
+        return _weak(f"operator {op} does not restrict the builder" if op else "the condition has no operator", node)
     if any("{{" in text for text in accepted):
         if any("request." in text for text in accepted):
-            return AcceptedBuilders(remarks=(("the requester can choose the builder", node),))
+            return _weak("the requester can choose the builder", node)
         return AcceptedBuilders(unsure="a variable sets the builder ID")
     if op in _SINGLE and value is not None and value.items is not None:
-        return AcceptedBuilders(never=((f"{op} compares the builder ID with a list", node),))
+        return _unmet(f"{op} compares the builder ID with a list", node)
     if any(_WILD & set(text) and not is_one_workflow(text) for text in accepted):
-        return AcceptedBuilders(
-            remarks=(("the value contains a wildcard and accepts more than one builder", value or node),)
-        )
+        return _weak("the value contains a wildcard and accepts more than one builder", value or node)
     return AcceptedBuilders(frozenset(accepted))
 
 
@@ -199,16 +187,14 @@ def _regex_condition(
         return _missing_path(path, node, context)
     # upstream: kyverno/kyverno pkg/engine/variables/operator/equal.go, up to 1.19
     if op in _SINGLE and value is not None and value.tag == "str":
-        return AcceptedBuilders(
-            never=((f"the result of the expression is a boolean, not the string `{value.text[:40]}`", node),)
-        )
+        return _unmet(f"the result of the expression is a boolean, not the string `{value.text[:40]}`", node)
     if path != context.path:
         return ANY_BUILDER
     if _equality_values(op, value) != ["true"]:
-        return AcceptedBuilders(remarks=(("a negated expression accepts every other builder", node),))
+        return _weak("a negated expression accepts every other builder", node)
     builders = list_builders(pattern)
     if not builders:
-        return AcceptedBuilders(remarks=((f"the expression `{pattern[:100]}` accepts more than one builder", node),))
+        return _weak(f"the expression `{pattern[:100]}` accepts more than one builder", node)
     return AcceptedBuilders(frozenset(builders))
 
 
@@ -224,13 +210,9 @@ def _constant_condition(text: str, op: str, value: Node | None, node: Node, cont
         if not context.known(path):
             return _missing_path(path, node, context)
         return AcceptedBuilders(frozenset({text})) if path == context.path else ANY_BUILDER
-    return (
-        ANY_BUILDER
-        if _fits(text, accepted)
-        else AcceptedBuilders(
-            never=((f"the condition compares `{text[:60]}` with a different string and is never met", node),)
-        )
-    )
+    if _fits(text, accepted):
+        return ANY_BUILDER
+    return _unmet(f"the condition compares `{text[:60]}` with a different string and is never met", node)
 
 
 def _equality_values(op: str, value: Node | None) -> list[str] | None:

@@ -80,8 +80,7 @@ def _common_flags(several: list[Flags]) -> Flags:
 
 def _container(deployment: Object) -> Node | None:
     containers = list(items(deployment.node, "spec", "template", "spec", "containers"))
-    main = (c for c in containers if (name := c.get("name")) is not None and name.text == "kyverno")
-    return next(main, containers[0] if containers else None)
+    return next((c for c in containers if c.text_at("name") == "kyverno"), containers[0] if containers else None)
 
 
 def _settings(manifests: Manifests, deployment: Object | None) -> Object | None:
@@ -89,9 +88,8 @@ def _settings(manifests: Manifests, deployment: Object | None) -> Object | None:
     name, home = SETTINGS, deployment.namespace if deployment is not None else SETTINGS
     container = _container(deployment) if deployment is not None else None
     for variable in items(container, "env"):
-        key, value = variable.get("name"), variable.get("value")
-        if key is not None and key.text == "INIT_CONFIG" and value is not None and value.text:
-            name = value.text
+        if variable.text_at("name") == "INIT_CONFIG":
+            name = variable.raw_text_at("value") or name
     config_maps = [o for o in manifests.objects if o.is_a("", "ConfigMap") and o.name == name]
     return next((o for o in config_maps if o.namespace == home), config_maps[0] if config_maps else None)
 
@@ -102,12 +100,10 @@ def _flags(deployment: Object) -> Iterator[tuple[str, tuple[str, At]]]:
     if container is None:
         return
     for variable in items(container, "env"):
-        variable_name, value = variable.get("name"), variable.get("value")
-        if variable_name is not None and variable_name.text in VARIABLES:
-            yield VARIABLES[variable_name.text], (value.text if value is not None else OPEN, deployment.at(variable))
-    words: list[Node] = []
-    for key in ("command", "args"):
-        words.extend(w for w in container.children(key) if w.kind == "scalar")
+        if flag := VARIABLES.get(variable.text_at("name")):
+            value = variable.get("value")
+            yield flag, (value.text if value is not None else OPEN, deployment.at(variable))
+    words = [word for key in ("command", "args") for word in container.children(key) if word.kind == "scalar"]
     for index, word in enumerate(words):
         match = _FLAG.match(word.text)
         if match is None:

@@ -9,7 +9,12 @@ from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import filters, is_set
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, YES, Applicability, Reason, all_of, any_of
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_labels, match_names
+from auditor.collectors.kubernetes.admission.selectors import (
+    NamespaceView,
+    is_selective,
+    match_labels,
+    match_names,
+)
 from auditor.collectors.kubernetes.kyverno.policies import Override, Policy, Rule
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.readers.text.yaml import Node
@@ -18,6 +23,11 @@ ENFORCING = frozenset({"Enforce", "enforce"})
 # upstream: kyverno/kyverno api/kyverno/v1/rule_types.go, since 1.13
 ACTIONS_OF_RULES = (1, 13)
 """First version in which a rule can set an action. Earlier versions of the API server remove it."""
+
+
+_UNKNOWN_LABELS = (
+    "whether an override can select by namespace labels depends on the Kyverno version and on the other policies"
+)
 
 
 class Release(Struct, frozen=True):
@@ -82,7 +92,7 @@ def _without_ineffective_overrides(action: Action, *, labels_known: bool) -> Act
     overrides: list[Override] = []
     for override in action.overrides:
         selector = override.selector
-        if selector is not None and (not labels_known or is_empty(selector)):
+        if selector is not None and (not labels_known or not is_selective(selector)):
             if match_labels(selector, NamespaceView("", unlabelled=True)).high == NEVER:
                 continue
             selector = None
@@ -113,11 +123,9 @@ def validate_rule_rejects(
         view,
         lambda seen: _rejects_violations(engine, seen, policy),
     )
-    return (
-        all_of([_rejects_violations(cached, view, policy, either=True), effective])
-        if kyverno.is_at_least(1, 16, 3) is not False
-        else effective
-    )
+    if kyverno.is_at_least(1, 16, 3) is False:
+        return effective
+    return all_of([_rejects_violations(cached, view, policy, either=True), effective])
 
 
 # upstream: kyverno/kyverno pkg/utils/engine/labels.go, since 1.13.5
@@ -157,18 +165,9 @@ def _with_possible_labels(
     low, high = min(extent.low for extent in extents), max(extent.high for extent in extents)
     reasons = tuple(dict.fromkeys(part for extent in extents for part in extent.why))
     doubts = tuple(dict.fromkeys(part for extent in extents for part in extent.doubts))
-    differs = len({(extent.low, extent.high) for extent in extents}) > 1
-    return Applicability(
-        low,
-        high,
-        reasons,
-        (
-            *doubts,
-            "whether an override can select by namespace labels depends on the Kyverno version and on the other policies",
-        )
-        if differs
-        else doubts,
-    )
+    if len({(extent.low, extent.high) for extent in extents}) > 1:
+        doubts += (_UNKNOWN_LABELS,)
+    return Applicability(low, high, reasons, doubts)
 
 
 def explicit_action(rule: Rule) -> str:
@@ -194,11 +193,7 @@ def contradicting_override(overrides: list[Override]) -> Node | None:
 
 def _entries_action(rule: Rule, kyverno: Release) -> str:
     """Return the action that the entries of a rule set. Before 1.18, only the first entry counts."""
-    return (
-        explicit_action(rule)
-        if kyverno.is_at_least(1, 18) is not False
-        else "".join(entry.action for entry in rule.entries[:1])
-    )
+    return rule.entries[0].action if rule.entries and kyverno.is_at_least(1, 18) is False else explicit_action(rule)
 
 
 # upstream: kyverno/kyverno pkg/engine/api/engineresponse.go, up to 1.18
@@ -228,12 +223,8 @@ def _rejects_violations(action: Action, view: NamespaceView, policy: Policy, *, 
         outcomes.append(override.action)
         doubts.extend(matched.doubts)
         if override.action not in ENFORCING:
-            reasons.append(
-                Reason(
-                    f"an override changes its failure action to {override.action} in namespace `{view.name}`",
-                    policy.at(override.node),
-                )
-            )
+            text = f"an override changes its failure action to {override.action} in namespace `{view.name}`"
+            reasons.append(Reason(text, policy.at(override.node)))
             if matched.known and matched.low != ALWAYS:  # in a part of the glob, violations are only reported
                 return Applicability(NEVER, NEVER, tuple(reasons))
         if matched.low == ALWAYS:
@@ -245,13 +236,9 @@ def _rejects_violations(action: Action, view: NamespaceView, policy: Policy, *, 
     enforced = {outcome in ENFORCING for outcome in outcomes}
     if enforced == {True}:
         return YES
-    if enforced == {False}:
-        return Applicability(NEVER, NEVER, tuple(reasons))
-    return (
-        Applicability(NEVER, ALWAYS, tuple(reasons), tuple(doubts))
-        if doubts
-        else Applicability(NEVER, NEVER, tuple(reasons))
-    )
+    if True in enforced and doubts:
+        return Applicability(NEVER, ALWAYS, tuple(reasons), tuple(doubts))
+    return Applicability(NEVER, NEVER, tuple(reasons))
 
 
 def _default_why(policy: Policy, action: Action) -> Reason:
@@ -260,9 +247,7 @@ def _default_why(policy: Policy, action: Action) -> Reason:
         return Reason(text, policy.at(action.rule.node))
     node = policy.object.node.get("spec", "validationFailureAction")
     reason = "its action is Audit" if node is not None else "it sets no action, and the default is Audit"
-    return Reason(
-        f"{reason}, which only reports", policy.at(node if node is not None else policy.object.node.get("spec"))
-    )
+    return Reason(f"{reason}, which only reports", policy.at(node or policy.object.node.get("spec")))
 
 
 def _takes_in(override: Override, view: NamespaceView, *, either: bool = False) -> Applicability:

@@ -1,10 +1,8 @@
 """PolicyExceptions, and the flags of Kyverno that enable them."""
 
-from collections.abc import Callable
-
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption
+from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, Takes
 from auditor.collectors.kubernetes.admission.extent import NO, Applicability, all_of
 from auditor.collectors.kubernetes.admission.match_conditions import meets_conditions
 from auditor.collectors.kubernetes.admission.refusals import object_defects
@@ -65,17 +63,12 @@ def is_active(namespace: str, kyverno: Kyverno) -> tuple[bool | None, str]:
     everywhere = "" if version is not None and version <= ON_BY_DEFAULT[-1] else "*"
     if allowed in {everywhere, namespace}:
         return True, ""
-    return (
-        False,
-        f"`--{NAMESPACE}` is {allowed}, but the PolicyException is in namespace `{namespace}`"
-        if allowed
-        else f"PolicyExceptions are disabled: `--{NAMESPACE}` is empty",
-    )
+    if allowed:
+        return False, f"`--{NAMESPACE}` is {allowed}, but the PolicyException is in namespace `{namespace}`"
+    return False, f"PolicyExceptions are disabled: `--{NAMESPACE}` is empty"
 
 
-def _exempt_from_rules(
-    obj: Object, gvk: GroupVersionKind
-) -> Callable[[AdmissionRule, NamespaceView, str], Applicability]:
+def _exempt_from_rules(obj: Object, gvk: GroupVersionKind) -> Takes:
     spec = obj.node.get("spec")
     exceptions = [
         (e.raw_text_at("policyName"), [n.text for n in e.children("ruleNames")]) for e in items(spec, "exceptions")
@@ -89,41 +82,28 @@ def _exempt_from_rules(
             for policy, names in exceptions
         ):
             return NO
-        return all_of(
-            [
-                NO
-                if gvk is not POD and matches_only_others(spec, view)
-                else rule_matches(spec, view, operation, obj.at, gvk),
-                preconditions(spec.get("conditions"), view, operation, obj.at, gvk.kind),
-                rule.applies_to(view, operation),
-            ]
-        )
+        is_for_others = gvk is not POD and matches_only_others(spec, view)
+        matched = NO if is_for_others else rule_matches(spec, view, operation, obj.at, gvk)
+        met = preconditions(spec.get("conditions"), view, operation, obj.at, gvk.kind)
+        return all_of([matched, met, rule.applies_to(view, operation)])
 
     return takes
 
 
-def _exempt_from_cel_policies(
-    obj: Object, gvk: GroupVersionKind
-) -> Callable[[AdmissionRule, NamespaceView, str], Applicability]:
+def _exempt_from_cel_policies(obj: Object, gvk: GroupVersionKind) -> Takes:
     spec = obj.node.get("spec")
     policies = {
         (reference.raw_text_at("kind"), reference.raw_text_at("name")) for reference in items(spec, "policyRefs")
     }
     # upstream: kyverno/kyverno pkg/cel/policies/vpol/compiler/policy.go, up to 1.19
-    allows = (
-        any(list(spec.children(key)) for key in ("images", "allowedValues")) if spec is not None else False
-    )  # only the expressions of a policy use these
+    # Only the expressions of a policy use these keys.
+    allows = any(obj.node.get("spec", key, 0) for key in ("images", "allowedValues"))
 
     def takes(rule: AdmissionRule, view: NamespaceView, operation: str) -> Applicability:
         if (rule.policy_kind, rule.policy_name) not in policies or (allows and rule.policy_kind not in IMAGE_POLICIES):
             return NO
-        return all_of(
-            [
-                meets_conditions(
-                    items(spec, "matchConditions"), view, operation, obj.at, "its match condition", gvk.kind
-                ),
-                rule.applies_to(view, operation),
-            ]
-        )
+        conditions = items(spec, "matchConditions")
+        met = meets_conditions(conditions, view, operation, obj.at, "its match condition", gvk.kind)
+        return all_of([met, rule.applies_to(view, operation)])
 
     return takes

@@ -27,14 +27,13 @@ def policy_fact(
     """Return the fact and gaps of a policy."""
     at = policy.object.at(_failure_node(policy) or policy.object.node.get("spec"))
     failure = failure_policy(policy.failure_policy, kyverno)
-    timeout = policy.timeout_seconds
     yield from admission_policy(
         policy,
         KYVERNO,
         at,
         failure,
         namespace=policy.namespace,
-        timeout=timeout,
+        timeout=policy.timeout_seconds,
         verifies=verifies,
         reaches=reaches,
         defects=defects,
@@ -67,15 +66,9 @@ def rule_fact(policy: Policy, rule: Rule, identity: str, reaches: Applicability,
         reason = "A variable sets which images are verified."
         source = policy.object.document.source
         yield Gap("verify_rule.entries.references", identity, reason, "kyverno.variable-images", source=source)
-    yield from verify_rule(
-        policy,
-        rule.name,
-        identity,
-        reaches,
-        actions.pop() if len(actions) == 1 else None,
-        list(overrides.pop()) if len(overrides) == 1 else None,
-        entries,
-    )
+    default = actions.pop() if len(actions) == 1 else None
+    listed = list(overrides.pop()) if len(overrides) == 1 else None
+    yield from verify_rule(policy, rule.name, identity, reaches, default, listed, entries)
 
 
 def _normalized_action(action: str) -> str:
@@ -85,14 +78,8 @@ def _normalized_action(action: str) -> str:
 def _override(override: Override) -> str:
     where = list(override.namespaces)
     if override.selector is not None:
-        where.append(
-            "{"
-            + ", ".join(
-                f"{key} {operator} {' '.join(values)}".strip()
-                for key, operator, values in requirements(override.selector)
-            )
-            + "}"
-        )
+        parts = (f"{key} {operator} {' '.join(values)}" for key, operator, values in requirements(override.selector))
+        where.append("{" + ", ".join(map(str.strip, parts)) + "}")
     return f"{', '.join(where) or '*'}: {_normalized_action(override.action)}"
 
 

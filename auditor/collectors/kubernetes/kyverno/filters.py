@@ -1,11 +1,12 @@
 """Exemptions that Kyverno's ConfigMap and webhooks create: resource filters, excluded accounts, selectors and match
-conditions."""
+conditions. The path of a webhook shows which policies it affects."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
 import msgspec
+from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import items
@@ -15,14 +16,13 @@ from auditor.collectors.kubernetes.admission.match_conditions import exempt_unle
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING, POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selections import name_conditions, name_selector
-from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_empty, match_names
+from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_selective, match_labels, match_names
 from auditor.collectors.kubernetes.admission.webhooks import some_requests
 from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import parse_json
 from auditor.collectors.kubernetes.kyverno.installation import Kyverno
-from auditor.collectors.kubernetes.kyverno.kinds import RULE_POLICIES
+from auditor.collectors.kubernetes.kyverno.kinds import IMAGE_POLICIES, RULE_POLICIES, WEBHOOK_PREFIXES
 from auditor.collectors.kubernetes.kyverno.match import matches_kind
-from auditor.collectors.kubernetes.kyverno.webhook_paths import limit_to_policies
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.ids import join_id
 from auditor.model.place import At
@@ -47,29 +47,19 @@ def configured_exemptions(identity: str, kyverno: Kyverno, gvk: GroupVersionKind
     settings = kyverno.settings
     if settings is None:
         return
-    setting = kyverno.setting("resourceFilters")
-    if setting is not None:
+    if (setting := kyverno.setting("resourceFilters")) is not None:
         for text in dict.fromkeys(_FILTER.findall(setting[0])):
-            takes = _filter_exemption(text, gvk)
-            if takes is not None:
+            if (takes := _filter_exemption(text, gvk)) is not None:
                 how = f"Kyverno ignores {gvk.kind}s because of the resource filter `[{text}]`"
-                yield PossibleExemption(
-                    join_id(identity, f"resourceFilters [{text}]"),
-                    "resourceFilters",
-                    _line(settings, setting[1], f"[{text}]"),
-                    how,
-                    takes,
-                )
+                part, at = join_id(identity, f"resourceFilters [{text}]"), _line(settings, setting[1], f"[{text}]")
+                yield PossibleExemption(part, "resourceFilters", at, how, takes)
     for key, account_type in _EXCLUDED.items():
-        setting = kyverno.setting(key)
-        for name in _excluded_names(setting[0]) if setting is not None else ():
+        if (setting := kyverno.setting(key)) is None:
+            continue
+        for name in _excluded_names(setting[0]):
             how = f"Kyverno ignores {gvk.kind}s created by {account_type} `{name}`"
             yield PossibleExemption(
-                join_id(identity, f"{key} {name}"),
-                key,
-                settings.at(setting[1] if setting else None),
-                how,
-                some_requests,
+                join_id(identity, f"{key} {name}"), key, settings.at(setting[1]), how, some_requests
             )
     yield from _selectors(identity, kyverno, settings, gvk)
 
@@ -87,14 +77,8 @@ def default_exemptions(
         takes = _filter_exemption(text := f"*/*,{name},*", gvk)
         if takes is not None and any(match_names([name], view) for view in views):
             how = f"Kyverno ignores {gvk.kind}s because of the default resource filter `[{text}]`"
-            yield PossibleExemption(
-                join_id(cluster, f"resourceFilters [{text}]"),
-                "resourceFilters",
-                at,
-                how,
-                takes,
-                in_force=None if kyverno.installer is not None else True,
-            )
+            part, in_force = join_id(cluster, f"resourceFilters [{text}]"), True if kyverno.installer is None else None
+            yield PossibleExemption(part, "resourceFilters", at, how, takes, in_force=in_force)
 
 
 def _line(settings: Object, node: Node, text: str) -> At:
@@ -120,9 +104,8 @@ def _filter_exemption(text: str, gvk: GroupVersionKind) -> Takes | None:
 
     # upstream: kyverno/kyverno pkg/config/types.go, up to 1.19
     def takes(_rule: AdmissionRule, view: NamespaceView, operation: str) -> Applicability:
-        if (debugging and operation != "UPDATE") or (
-            not name and operation != "CREATE"
-        ):  # a Pod with a generated name has no name yet
+        # A Pod with a generated name has no name yet.
+        if (debugging and operation != "UPDATE") or (not name and operation != "CREATE"):
             return NO
         if match_names([namespace], view) and view.lacks_names([name]):
             return NO
@@ -144,26 +127,15 @@ def _excluded_names(text: str) -> list[str]:
 
 
 def _selectors(identity: str, kyverno: Kyverno, settings: Object, gvk: GroupVersionKind) -> Iterator[PossibleExemption]:
-    setting = kyverno.setting("webhooks")
-    node = parse_json(setting[0]) if setting is not None else None
-    for part in () if node is None else node.items or (node,):
-        assert setting is not None
+    if (setting := kyverno.setting("webhooks")) and (node := parse_json(setting[0])):
         at = settings.at(setting[1])
-        yield from _selector_exemptions(part, join_id(identity, "webhooks"), "webhooks", at, gvk)
-    setting = kyverno.setting("matchConditions")
-    node = parse_json(setting[0]) if setting is not None else None
-    if node is not None and node.items and setting is not None:
-        at = settings.at(setting[1])
-        conditions = [condition for condition in node.items if condition.kind == "map"]
+        for part in node.items or (node,):
+            yield from _selector_exemptions(part, join_id(identity, "webhooks"), "webhooks", at, gvk)
+    if (setting := kyverno.setting("matchConditions")) and (node := parse_json(setting[0])) and node.items:
+        at, conditions, key = settings.at(setting[1]), list(items(node)), "matchConditions"
         how = f"Kyverno does not receive {gvk.kind}s that do not meet its match conditions"
-        yield PossibleExemption(
-            join_id(identity, "matchConditions"),
-            "matchConditions",
-            at,
-            how,
-            _only_for_rules(exempt_unless_met(conditions, at, gvk)),
-            selects=name_conditions(conditions),
-        )
+        takes = _only_for_rules(exempt_unless_met(conditions, at, gvk))
+        yield PossibleExemption(join_id(identity, key), key, at, how, takes, selects=name_conditions(conditions))
 
 
 # upstream: kyverno/kyverno pkg/controllers/webhook/validating.go, up to 1.19
@@ -176,23 +148,17 @@ def _selector_exemptions(
     node: Node, identity: str, setting: str, at: At, gvk: GroupVersionKind
 ) -> Iterator[PossibleExemption]:
     namespaces, objects = node.get("namespaceSelector"), node.get("objectSelector")
-    if namespaces is not None and not namespaces.is_null and not is_empty(namespaces):
+    if is_selective(namespaces):
         how = (
             f"Kyverno does not receive {gvk.kind}s from namespaces that the `namespaceSelector` of its webhook excludes"
         )
         yield PossibleExemption(
             f"{identity}.namespaceSelector", f"{setting}.namespaceSelector", at, how, excluded_requests(namespaces)
         )
-    if objects is not None and not objects.is_null and not is_empty(objects):
+    if is_selective(objects):
         how = f"Kyverno does not receive {gvk.kind}s with a label that the `objectSelector` of its webhook excludes"
-        yield PossibleExemption(
-            f"{identity}.objectSelector",
-            f"{setting}.objectSelector",
-            at,
-            how,
-            some_requests,
-            selects=name_selector(objects),
-        )
+        key, selects = "objectSelector", name_selector(objects)
+        yield PossibleExemption(f"{identity}.{key}", f"{setting}.{key}", at, how, some_requests, selects=selects)
 
 
 # upstream: kyverno/kyverno pkg/controllers/webhook/controller.go, since 1.10
@@ -235,16 +201,57 @@ def webhook_exemptions(
         conditions = list(items(webhook, "matchConditions")) if "matchConditions" in entries else []
         if conditions:
             how = f"Kyverno does not receive {gvk.kind}s that do not meet the match conditions of its webhook"
-            takes = exempt_unless_met(conditions, at, gvk)
-            exemptions.append(
-                PossibleExemption(
-                    f"{part}.matchConditions",
-                    "webhook.matchConditions",
-                    at,
-                    how,
-                    takes,
-                    selects=name_conditions(conditions),
-                )
-            )
+            key, takes, selects = "matchConditions", exempt_unless_met(conditions, at, gvk), name_conditions(conditions)
+            exemptions.append(PossibleExemption(f"{part}.{key}", f"webhook.{key}", at, how, takes, selects=selects))
         for exemption in exemptions:
-            yield msgspec.structs.replace(exemption, applies_to=limit_to_policies(exemption.applies_to, webhook, obj))
+            yield msgspec.structs.replace(exemption, applies_to=_limit_to_policies(exemption.applies_to, webhook, obj))
+
+
+class _Route(Struct, frozen=True):
+    """The policies that Kyverno evaluates for the requests of a webhook. Without `names`, all of these kinds."""
+
+    kinds: Collection[str]
+    names: Collection[str] = ()
+
+    def names_policy(self, rule: AdmissionRule) -> bool:
+        return rule.policy_kind in self.kinds and rule.policy_name in self.names
+
+
+def _limit_to_policies(takes: Takes, webhook: Node, configuration: Object) -> Takes:
+    """Limit an exemption of a webhook to the policies that depend on it. With an unknown path, all policies do."""
+    route = _parse_route(webhook)
+    if route is None:
+        return takes
+    routes = [(node, parsed) for node in items(configuration.node, "webhooks") if (parsed := _parse_route(node))]
+
+    def depends(rule: AdmissionRule, view: NamespaceView) -> bool:
+        if rule.policy_kind not in route.kinds:
+            return False
+        naming = [node for node, other in routes if other.names_policy(rule)]
+        if route.names_policy(rule):  # namespaced policies can share a name
+            return _selects(webhook, view) or not any(_selects(node, view) for node in naming)
+        # Each image policy needs a validating webhook. Without its own, it receives no more than the others.
+        needs_webhook = rule.policy_kind in IMAGE_POLICIES and configuration.kind == "ValidatingWebhookConfiguration"
+        return not naming and (not route.names or needs_webhook)
+
+    def limited(rule: AdmissionRule, view: NamespaceView, operation: str) -> Applicability:
+        return takes(rule, view, operation) if depends(rule, view) else NO
+
+    return limited
+
+
+def _selects(webhook: Node, view: NamespaceView) -> bool:
+    selector = webhook.get("namespaceSelector")
+    return selector is None or selector.is_null or match_labels(selector, view).low == YES.low
+
+
+def _parse_route(webhook: Node) -> _Route | None:
+    path = webhook.text_at("clientConfig", "service", "path").split("/")[1:]
+    match path or webhook.text_at("clientConfig", "url").split("/")[3:]:
+        case ["validate" | "mutate", _, "finegrained", *name]:
+            return _Route(RULE_POLICIES, ["/".join(name)])
+        case ["validate" | "mutate", *_]:
+            return _Route(RULE_POLICIES)
+        case ["ivpol" | "nivpol" as prefix, _, *names] | [prefix, *names] if prefix in WEBHOOK_PREFIXES:
+            return _Route([WEBHOOK_PREFIXES[prefix]], names)
+    return None

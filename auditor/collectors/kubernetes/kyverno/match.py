@@ -2,7 +2,7 @@
 
 import re
 
-from auditor.analysis.kubernetes.values import filters, items, texts
+from auditor.analysis.kubernetes.values import filters, is_set, items, texts
 from auditor.collectors.kubernetes.admission.extent import (
     NEVER,
     NO,
@@ -20,9 +20,9 @@ from auditor.collectors.kubernetes.admission.selectors import (
     NamespaceView,
     find_plain_names,
     find_selected_names,
-    is_empty,
-    match_labels,
+    is_selective,
     match_names,
+    match_namespace_selector,
 )
 from auditor.collectors.kubernetes.patterns.automata import matches
 from auditor.model.place import At
@@ -83,11 +83,8 @@ def rule_excludes(
 def _negate_exclusion(
     node: Node, view: NamespaceView, operation: str, location_of: Place, gvk: GroupVersionKind
 ) -> Applicability:
-    return none_of(
-        _excludes(node, view, operation, location_of, gvk),
-        f"its `exclude` exempts {_describe_filter(node, gvk)}",
-        location_of(node),
-    )
+    excluded = _excludes(node, view, operation, location_of, gvk)
+    return none_of(excluded, f"its `exclude` exempts {_describe_filter(node, gvk)}", location_of(node))
 
 
 def _excludes(
@@ -95,7 +92,7 @@ def _excludes(
 ) -> Applicability:
     resources = node.get("resources")
     kinds = texts(resources, "kinds")
-    if gvk is not POD and _names_only_others(resources, view):
+    if gvk is not POD and view.lacks_names(_list_names(resources)):
         return NO
     if kinds and not any(matches_kind(kind, "", gvk) for kind in kinds):
         if gvk is not POD or operation != "UPDATE" or not any(matches_kind(kind, DEBUGGING) for kind in kinds):
@@ -111,24 +108,21 @@ def _excludes(
     return _filter(node, view, operation, location_of, gvk)
 
 
-def _names_only_others(resources: Node | None, view: NamespaceView) -> bool:
-    """Return whether a filter only names other Deployments than those in question."""
-    name = resources.get("name") if resources is not None else None
-    names = [*texts(resources, "names"), *([name.text] if name is not None and name.text else [])]
-    return view.lacks_names(names)
+def _list_names(resources: Node | None) -> list[str]:
+    """Return the names of objects in a filter."""
+    name = resources.raw_text_at("name") if resources is not None else ""
+    return [*texts(resources, "names"), *filter(None, [name])]
 
 
 def matches_only_others(rule: Node, view: NamespaceView) -> bool:
     """Return whether every filter of `match` only names other Deployments than those in question."""
     entries = filters(rule.get("match"))
-    return bool(entries) and all(_names_only_others(entry.get("resources"), view) for entry in entries)
+    return bool(entries) and all(view.lacks_names(_list_names(entry.get("resources"))) for entry in entries)
 
 
 def _only_nodes(node: Node) -> bool:
     """Return whether a filter only selects kubelets. They create nothing but mirror Pods."""
-    subjects = list(items(node, "subjects"))
-    names = {s.get("name").text for s in subjects if s.get("name") is not None}  # type: ignore[union-attr]
-    return bool(subjects) and names == {"system:nodes"}
+    return {name.text for subject in items(node, "subjects") if (name := subject.get("name"))} == {"system:nodes"}
 
 
 def _filter(
@@ -147,23 +141,8 @@ def _filter(
     namespaces = texts(resources, "namespaces")
     if namespaces:
         extents.append(_match_namespace_names(namespaces, view, at))
-    selector = resources.get("namespaceSelector") if resources is not None else None
-    if selector is not None and not selector.is_null:
-        extent = match_labels(selector, view)
-        extents.append(
-            Applicability(
-                extent.low,
-                extent.high,
-                ()
-                if extent.low
-                else never(
-                    f"its `namespaceSelector` does not select namespace `{view.name}`",
-                    location_of(selector),
-                    other_namespace=True,
-                ).why,
-                extent.doubts,
-            )
-        )
+    if is_set(selector := node.get("resources", "namespaceSelector")):
+        extents.append(match_namespace_selector(selector, view, location_of(selector)))
     extents.extend(_narrowings(node, resources, location_of, f"{gvk.kind}s"))
     return all_of(extents)
 
@@ -185,13 +164,12 @@ def _narrowings(node: Node, resources: Node | None, location_of: Place, objects:
     extents: list[Applicability] = []
     if resources is not None:
         selector = resources.get("selector")
-        if selector is not None and not selector.is_null and not is_empty(selector):
+        if is_selective(selector):
             extents.append(sometimes(f"it matches only {objects} with certain labels", location_of(selector)))
         annotations = resources.get("annotations")
         if annotations is not None and annotations.entries:
             extents.append(sometimes(f"it matches only {objects} with certain annotations", location_of(annotations)))
-        name = resources.get("name")
-        names = [*texts(resources, "names"), *([name.text] if name is not None and name.text else [])]
+        names = _list_names(resources)
         if names and "*" not in names:
             extents.append(sometimes(f"it matches only {objects} named {', '.join(names)}", location_of(resources)))
     for key in ("subjects", "roles", "clusterRoles"):
@@ -208,11 +186,7 @@ def _includes_all_users(node: Node) -> bool:
     """
     if _has(node, "roles") or _has(node, "clusterRoles"):
         return False
-    subjects = [
-        (kind.text, name.text)
-        for s in items(node, "subjects")
-        if (kind := s.get("kind")) is not None and (name := s.get("name")) is not None
-    ]
+    subjects = [(subject.text_at("kind"), subject.text_at("name")) for subject in items(node, "subjects")]
     return any(
         name == "*" if kind == "User" else kind == "Group" and matches(name, "system:authenticated")
         for kind, name in subjects
@@ -260,10 +234,8 @@ def selected_kind(selector: str) -> tuple[str, str, str, str]:
 
 
 def _kinds(block: Node) -> list[str]:
-    kinds: list[str] = []
-    for node in (block, *items(block, "any"), *items(block, "all")):
-        kinds.extend(node.texts_at("resources", "kinds"))
-    return kinds
+    nodes = (block, *items(block, "any"), *items(block, "all"))
+    return [kind for node in nodes for kind in node.texts_at("resources", "kinds")]
 
 
 def _has(node: Node, key: str) -> bool:
@@ -278,17 +250,15 @@ def _describe_filter(node: Node, gvk: GroupVersionKind) -> str:
     for key in ("namespaces", "names", "operations"):
         if listed := texts(resources, key):
             parts.append(f"{key}: {', '.join(listed)}")
-    for key, label in (
-        ("selector", "labels"),
-        ("namespaceSelector", "namespace labels"),
-        ("annotations", "annotations"),
-    ):
-        if resources is not None and resources.get(key) is not None:
+    for key, label in {
+        "selector": "labels",
+        "namespaceSelector": "namespace labels",
+        "annotations": "annotations",
+    }.items():
+        if node.get("resources", key) is not None:
             parts.append(f"with certain {label}")
     for key in ("subjects", "roles", "clusterRoles"):
         if _has(node, key):
-            names = [
-                (s.get("name") or s).text if s.kind == "map" else s.text for s in (node.get(key) or node).children()
-            ]
+            names = [(each.get("name") or each).text for each in node.children(key)]
             parts.append(f"{key}: {', '.join(names)}")
     return f"{gvk.kind}s ({'; '.join(parts)})" if parts else f"{gvk.kind}s"

@@ -25,7 +25,8 @@ from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.policies import read_policy
 from auditor.collectors.kubernetes.kyverno.refusals import refusals
 from auditor.collectors.kubernetes.kyverno.required_attestations import image_requirements, requirements
-from auditor.collectors.kubernetes.kyverno.validating_policies import validating_policy_rule
+from auditor.collectors.kubernetes.kyverno.validate_rules import validating_policy_rule
+from auditor.collectors.kubernetes.object_ids import claim_id
 from auditor.model.ids import join_id
 
 
@@ -62,10 +63,7 @@ class _ImagePolicyReader:
         for rule in policy.rules:
             if not rule.entries:
                 continue
-            rule_id = join_id(identity, rule.name)
-            while rule_id in rule_ids:
-                rule_id += " again"
-            rule_ids.add(rule_id)
+            rule_id = claim_id(join_id(identity, rule.name), rule_ids)
             rules = verify_images_rules.verify_rules(policy, rule, rule_id, defects, self._kyverno.version_text)
             extent = self._context.add_rules(rules, obj, identity)
             if all(entry.only_digests for entry in rule.entries):

@@ -107,16 +107,9 @@ def _every_kind(rule: Rule) -> Node | None:
 
 
 def _of_no_kind(rule: Rule) -> Node | None:
-    match = rule.node.get("match")
-    return (
-        rule.node
-        if match is None
-        else _first_node(
-            resource_filter
-            for resource_filter in filters(match)
-            if not texts(resource_filter.get("resources"), "kinds")
-        )
-    )
+    if (match := rule.node.get("match")) is None:
+        return rule.node
+    return _first_node(each for each in filters(match) if not each.texts_at("resources", "kinds"))
 
 
 def _find_excluded_match(rule: Rule) -> Node | None:
@@ -170,11 +163,7 @@ OF_BLOCK: tuple[ValidationRule[Node], ...] = (
 def _conditions(rule: Rule) -> Iterator[Node]:
     for conditions in (rule.node.get("preconditions"), rule.node.get("validate", "deny", "conditions")):
         if conditions is not None:
-            yield from (
-                condition
-                for condition in (*conditions.children(), *items(conditions, "any"), *items(conditions, "all"))
-                if condition.kind == "map"
-            )
+            yield from (*items(conditions), *items(conditions, "any"), *items(conditions, "all"))
 
 
 def _operation(value: Node, condition: Node) -> Node | None:
@@ -258,17 +247,10 @@ OF_FILTER: tuple[ValidationRule[Node], ...] = (
 
 
 def _notary(entry: Entry) -> Node | None:
-    sets = (attestor_entry for attestor_set in entry.attestors for attestor_entry in items(attestor_set, "entries"))
-    return (
-        _first_node(
-            value
-            for attestor_entry in sets
-            for key in ("keys", "keyless")
-            if (value := attestor_entry.get(key)) is not None
-        )
-        if entry.kind == "Notary"
-        else None
-    )
+    if entry.kind != "Notary":
+        return None
+    attestors = (each for attestor_set in entry.attestors for each in items(attestor_set, "entries"))
+    return _first_node(value for each in attestors for key in ("keys", "keyless") if (value := each.get(key)))
 
 
 # upstream: kyverno/kyverno api/kyverno/v1/image_verification_types.go, up to 1.19
@@ -363,24 +345,15 @@ def refusals(policy: Policy, version: Version | None = None) -> list[Remark]:
     ]
     for rule in policy.rules:
         defects += find_violations(OF_RULE, rule.node, rule, version)
-        defects += [
-            defect
-            for condition in _conditions(rule)
-            for defect in find_violations(OF_CONDITION, condition, condition, version)
-        ]
-        defects += (
-            find_violations(IN_BACKGROUND, rule.node, rule, version)
-            if _spec(policy).boolean_at("background") is not False
-            else []
-        )
+        for condition in _conditions(rule):
+            defects += find_violations(OF_CONDITION, condition, condition, version)
+        if _spec(policy).boolean_at("background") is not False:
+            defects += find_violations(IN_BACKGROUND, rule.node, rule, version)
         for block in _blocks(rule):
             defects += find_violations(OF_BLOCK, block, block, version)
             defects += api_server.filter_defects(block, namespaced=policy.object.kind == POLICY.kind)
-            defects += [
-                defect
-                for resource_filter in filters(block)
-                for defect in find_violations(OF_FILTER, resource_filter, resource_filter, version)
-            ]
+            for resource_filter in filters(block):
+                defects += find_violations(OF_FILTER, resource_filter, resource_filter, version)
         defects += _check_digest_mutation(policy, rule, version) if version is None or version >= (1, 10) else []
         for entry in rule.entries:
             defects += find_violations(OF_ENTRY, entry.node, entry, version)
@@ -408,7 +381,4 @@ def _check_digest_mutation(policy: Policy, rule: Rule, version: Version | None) 
     for entry in rule.entries:
         action = (entry.action if version is None or version >= ACTIONS_OF_RULES else "") or action
         if entry.mutate_digest and action not in ENFORCING:
-            yield (
-                "`mutateDigest`, which is on by default, requires the action Enforce",
-                entry.node,
-            )
+            yield "`mutateDigest`, which is on by default, requires the action Enforce", entry.node

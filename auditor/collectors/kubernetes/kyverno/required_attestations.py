@@ -96,12 +96,8 @@ def _required_builders(
     for payload in payloads:
         if payload.path != right and payload.path[-2:] == ("builder", "id"):
             shown = ".".join(payload.path)
-            defects.append(
-                (
-                    f"`extractPayload(...).{shown}` does not exist; for this predicate type, the builder is in `{'.'.join(right)}`",
-                    where,
-                )
-            )
+            advice = f"for this predicate type, the builder is in `{'.'.join(right)}`"
+            defects.append((f"`extractPayload(...).{shown}` does not exist; {advice}", where))
     verifying = [v for v in policy.verified if v.attestation == attestation.name and v.needed > 0]
     verified = {c for v in verifying for c in v.categories}
     conditions = [p for p in payloads if p.path == right and (p.values or p.patterns)]
@@ -128,12 +124,8 @@ def _required_builders(
             missing.append(category)
     if not ids or missing:
         if policy.payloads_unclear:
-            return (
-                None,
-                [],
-                defects,
-                "a validation reads the attestation with an expression that `auditor` does not support",
-            )
+            reason = "a validation reads the attestation with an expression that `auditor` does not support"
+            return None, [], defects, reason
         if any(p.begins is None for p in comparing):
             return None, [], defects, "the filter that selects the images to check is not supported by `auditor`"
         remarks = [(f"no validation checks the builder ID for {', '.join(missing)}", where)] if ids else []
@@ -157,13 +149,10 @@ def _fact(
         ("references", fields["references"], "a variable or an expression selects which images are verified", ""),
     ):
         if value is None:
-            yield doubt_gap(
+            kind, line, hint_type = (
                 f"required_attestation.{name}",
-                identity,
-                reason,
-                source=source,
-                line=fields["at"].line,
-                hint=hint,
-                hint_type=of.object.hint_type if hint else UNSET,
+                fields["at"].line,
+                of.object.hint_type if hint else UNSET,
             )
+            yield doubt_gap(kind, identity, reason, source=source, line=line, hint=hint, hint_type=hint_type)
     yield identity, RequiredAttestation(reaches_production=reaches_production, **fields)

@@ -1,25 +1,31 @@
-"""`validate` rules of ClusterPolicies and Policies, as far as they reject every object of a kind."""
+"""Kyverno's `validate` rules and ValidatingPolicies, as far as they reject every object of a kind."""
 
 import re
 from collections.abc import Callable, Iterator
 
-from auditor.analysis.kubernetes.values import items
+from msgspec.structs import replace
+
+from auditor.analysis.kubernetes.objects import Object
+from auditor.analysis.kubernetes.values import items, texts
 from auditor.collectors.kubernetes.admission.cel_validations import rejects_every_object
 from auditor.collectors.kubernetes.admission.extent import (
     ALWAYS,
     YES,
     Applicability,
+    Reason,
     all_of,
     never,
     sometimes,
     uncertain,
 )
+from auditor.collectors.kubernetes.admission.match_constraints import validating_rule
 from auditor.collectors.kubernetes.admission.requests import GroupVersionKind, Place
-from auditor.collectors.kubernetes.admission.rules import AdmissionRule
+from auditor.collectors.kubernetes.admission.rules import AdmissionRule, in_namespace
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.kyverno.effective_action import release, validate_rule_rejects
 from auditor.collectors.kubernetes.kyverno.failure_policy import failure_policy
 from auditor.collectors.kubernetes.kyverno.installation import Kyverno
+from auditor.collectors.kubernetes.kyverno.kinds import NAMESPACED_VALIDATING_POLICY
 from auditor.collectors.kubernetes.kyverno.policies import Policy, Rule
 from auditor.collectors.kubernetes.kyverno.preconditions import preconditions
 from auditor.collectors.kubernetes.kyverno.verify_images_rules import rule_applies
@@ -28,7 +34,7 @@ from auditor.collectors.kubernetes.patterns.references import COMPLETED
 from auditor.model.ids import join_id
 from auditor.model.place import At
 from auditor.model.record import Remark
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 _EXCLUDED_PREFIX = re.compile(r"!\s*([^*?]+)\*+")
 
@@ -75,22 +81,17 @@ def _sees(policy: Policy, rule: Rule, gvk: GroupVersionKind) -> Callable[[Namesp
 def _denies(
     policy: Policy, rule: Rule, kyverno: Kyverno, *, others_select_labels: bool
 ) -> Callable[[NamespaceView, bool], Applicability]:
-    available = rejects_if_unavailable(policy.failure_policy, kyverno, policy.at(rule.node))
-    return lambda view, modern: all_of(
-        [
-            validate_rule_rejects(
-                policy,
-                rule,
-                view,
-                release(kyverno.version_text, modern=modern),
-                others_select_labels=others_select_labels,
-            ),
-            available,
-        ]
-    )
+    available = _rejects_if_unavailable(policy.failure_policy, kyverno, policy.at(rule.node))
+
+    def denies(view: NamespaceView, modern: bool) -> Applicability:
+        version = release(kyverno.version_text, modern=modern)
+        rejects = validate_rule_rejects(policy, rule, view, version, others_select_labels=others_select_labels)
+        return all_of([rejects, available])
+
+    return denies
 
 
-def rejects_if_unavailable(policy_setting: str, kyverno: Kyverno, at: At) -> Applicability:
+def _rejects_if_unavailable(policy_setting: str, kyverno: Kyverno, at: At) -> Applicability:
     """Return whether requests are rejected when Kyverno is unavailable."""
     effective, reason = failure_policy(policy_setting, kyverno)
     if effective is None:
@@ -114,13 +115,10 @@ def _rejects_all(
             patterns = list(pattern.children()) if key == "anyPattern" else [pattern]
             narrowed = next((anchor for alternative in patterns for anchor in _anchors(alternative, gvk)), None)
             if patterns and all(_is_unsatisfiable(each, gvk) or _excludes_image(each, view) for each in patterns):
-                return (
-                    YES
-                    if narrowed is None
-                    else sometimes(
-                        f"its `{key}` applies only to {gvk.kind}s that match `{narrowed[0]}`", location_of(narrowed[1])
-                    )
-                )
+                if narrowed is None:
+                    return YES
+                reason = f"its `{key}` applies only to {gvk.kind}s that match `{narrowed[0]}`"
+                return sometimes(reason, location_of(narrowed[1]))
             return sometimes(f"{gvk.kind}s can satisfy its `{key}`", location_of(pattern), partial=True)
     expressions = list(items(validate, "cel", "expressions"))
     if expressions:
@@ -137,12 +135,8 @@ def _evaluate_deny(
     extent = preconditions(conditions, view, operation, location_of, gvk.kind)
     if extent.low == ALWAYS:
         return YES
-    return Applicability(
-        extent.low,
-        extent.high,
-        never(f"it rejects only {gvk.kind}s that meet its conditions", location_of(conditions)).why,
-        extent.doubts,
-    )
+    reason = Reason(f"it rejects only {gvk.kind}s that meet its conditions", location_of(conditions))
+    return replace(extent, why=(reason,))
 
 
 # upstream: kyverno/kyverno pkg/engine/validate/validate.go, up to 1.19
@@ -186,12 +180,23 @@ def _excludes_image(pattern: Node, view: NamespaceView) -> bool:
 def _matches(pattern: str, value: str) -> bool:
     """Return whether a text matches Kyverno's pattern, with `|` for alternatives, `&` for several conditions and `!`
     for negation."""
-    return any(
-        all(
-            not matches(part[1:].strip(), value)
-            if (part := part_text.strip()).startswith("!")
-            else matches(part, value)
-            for part_text in choice.split("&")
-        )
-        for choice in pattern.split("|")
-    )
+
+    def is_met(part: str) -> bool:
+        return not matches(part[1:].strip(), value) if part.startswith("!") else matches(part, value)
+
+    return any(all(is_met(part.strip()) for part in choice.split("&")) for choice in pattern.split("|"))
+
+
+def validating_policy_rule(obj: Object, identity: str, kyverno: Kyverno, gvk: GroupVersionKind) -> AdmissionRule:
+    """Return a ValidatingPolicy as a rule. By default it rejects objects at admission."""
+    spec = obj.node.get("spec")
+    actions, mode = texts(spec, "validationActions"), text_of(spec, "evaluation", "mode")
+    denies = [_rejects_if_unavailable(text_of(spec, "failurePolicy"), kyverno, obj.at(spec))]
+    if actions and "Deny" not in actions:
+        reason = "its `validationActions` do not contain Deny, so it only reports"
+        denies.append(never(reason, obj.at(obj.node.get("spec", "validationActions"))))
+    if mode not in {"", "Kubernetes"} or text_of(spec, "evaluation", "admission", "enabled").lower() == "false":
+        denies.append(never("it does not apply at admission", obj.at(obj.node.get("spec", "evaluation"))))
+    namespace = (obj.namespace or "default") if obj.kind == NAMESPACED_VALIDATING_POLICY.kind else ""
+    applies = [lambda view: in_namespace(namespace, view, obj.at())]
+    return validating_rule(obj, identity, gvk, applies=applies, denies=denies, release=kyverno.version)

@@ -1,10 +1,9 @@
 """`verifyImages` rules of ClusterPolicies and Policies: to which Pods they apply, and what they require of images."""
 
-from collections.abc import Callable
-
 from msgspec.structs import replace
 
-from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, YES, Applicability, Reason, all_of
+from auditor.analysis.kubernetes.values import items
+from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, YES, Applicability, Reason, all_of, never
 from auditor.collectors.kubernetes.admission.match_conditions import meets_conditions
 from auditor.collectors.kubernetes.admission.requests import POD, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import NAMES, PREDICATES, AdmissionRule, Claim, Demand, in_namespace
@@ -16,9 +15,7 @@ from auditor.collectors.kubernetes.kyverno.policies import Entry, Policy, Rule
 from auditor.collectors.kubernetes.kyverno.preconditions import preconditions
 from auditor.collectors.kubernetes.patterns.automata import wildcard
 from auditor.collectors.kubernetes.patterns.references import COMPLETED
-from auditor.model.place import At
 from auditor.model.record import Remark
-from auditor.readers.text.yaml import Node
 
 
 def verify_rules(
@@ -34,13 +31,8 @@ def verify_rules(
         if _requires_no_signature(e, version)
     ][: not any(verifies_signature)]
     if not any(entry.signatures for entry in rule.entries):
-        shortfalls.append(
-            Reason(
-                "it verifies attestations only, not the image signature",
-                policy.at(rule.entries[0].node),
-                attestations_only=True,
-            )
-        )
+        text = "it verifies attestations only, not the image signature"
+        shortfalls.append(Reason(text, policy.at(rule.entries[0].node), attestations_only=True))
     extractor = rule.node.get("imageExtractors", "Pod")
     elsewhere = []
     if extractor is not None and not extractor.is_null:
@@ -127,29 +119,18 @@ def rule_applies(
 ) -> Applicability:
     """Return whether a rule applies to objects of a kind. This depends on the namespace and conditions of the policy,
     `match`, `exclude`, preconditions and earlier rules."""
-    place: Callable[[Node], At] = policy.at
+    place, cel_conditions = policy.at, items(rule.node, "celPreconditions")
     parts = [
         in_namespace(policy.namespace, view, policy.at()),
         rule_matches(rule.node, view, operation, place, gvk),
         rule_excludes(rule.node, view, operation, place, gvk),
         preconditions(rule.node.get("preconditions"), view, operation, place, gvk.kind),
         meets_conditions(policy.conditions, view, operation, place, "the match condition of the webhook", gvk.kind),
-        meets_conditions(
-            (n for n in rule.node.children("celPreconditions") if n.kind == "map"),
-            view,
-            operation,
-            place,
-            "the CEL precondition",
-            gvk.kind,
-        ),
+        meets_conditions(cel_conditions, view, operation, place, "the CEL precondition", gvk.kind),
     ]
-    if policy.apply_one:
-        before = policy.rules[: policy.rules.index(rule)]
-        parts.extend(
-            _negate_earlier_rule(policy, earlier, view, operation, gvk)
-            for earlier in before
-            if _same_run(rule, earlier)
-        )
+    for earlier in policy.rules[: policy.rules.index(rule)] if policy.apply_one else ():
+        if _same_run(rule, earlier):
+            parts.append(_negate_earlier_rule(policy, earlier, view, operation, gvk))
     return all_of(parts)
 
 
@@ -169,22 +150,10 @@ def _same_run(rule: Rule, earlier: Rule) -> bool:
 def _negate_earlier_rule(
     policy: Policy, earlier: Rule, view: NamespaceView, operation: str, gvk: GroupVersionKind
 ) -> Applicability:
-    extent = all_of(
-        [
-            rule_matches(earlier.node, view, operation, policy.at, gvk),
-            rule_excludes(earlier.node, view, operation, policy.at, gvk),
-        ]
-    )
+    matched = rule_matches(earlier.node, view, operation, policy.at, gvk)
+    extent = all_of([matched, rule_excludes(earlier.node, view, operation, policy.at, gvk)])
     if extent.high == NEVER:
         return YES
-    reasons = (
-        Reason(
-            f"`applyRules` is One, and rule `{earlier.name}` applies first",
-            policy.at(policy.object.node.get("spec", "applyRules")),
-        ),
-    )
-    return (
-        Applicability(NEVER, NEVER, reasons)
-        if extent.low > NEVER
-        else Applicability(NEVER, ALWAYS, reasons, extent.doubts)
-    )
+    at = policy.at(policy.object.node.get("spec", "applyRules"))
+    skipped = never(f"`applyRules` is One, and rule `{earlier.name}` applies first", at)
+    return skipped if extent.low > NEVER else replace(skipped, high=ALWAYS, doubts=extent.doubts)

@@ -59,20 +59,13 @@ def requirements(
 def _accepted_builders(policy: ImagePolicy, node: Node, lookup: KeyLookup, home: str) -> AcceptedBuilders:
     attestation_policy = node.get("policy")
     if attestation_policy is None or attestation_policy.is_null:
-        return (
-            AcceptedBuilders([])
-            if policy.policy is None
-            else AcceptedBuilders(
-                None, "`spec.policy` may also restrict the builder, and `auditor` does not evaluate it"
-            )
-        )
-    kind, data, name, key = (
-        attestation_policy.get(*path)
-        for path in (("type",), ("data",), ("configMapRef", "name"), ("configMapRef", "key"))
-    )
-    text = data.text if data is not None and data.text else None
+        if policy.policy is None:
+            return AcceptedBuilders([])
+        return AcceptedBuilders(None, "`spec.policy` may also restrict the builder, and `auditor` does not evaluate it")
+    name, key = attestation_policy.get("configMapRef", "name"), attestation_policy.get("configMapRef", "key")
+    text = attestation_policy.raw_text_at("data") or None
     if text is None and name is not None and key is not None:
         text = lookup.text("ConfigMap", home, name.text, key.text)
     if text is None:
         return AcceptedBuilders(None, "the text of the policy is in a ConfigMap or at a URL that is not read here")
-    return accepted_builders(kind.text if kind is not None else "", text, full_predicate_type(node))
+    return accepted_builders(attestation_policy.raw_text_at("type"), text, full_predicate_type(node))

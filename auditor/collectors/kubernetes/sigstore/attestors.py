@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.attestors import KeyLookup, TrustedAttestor
+from auditor.collectors.kubernetes.admission.attestors import KeyLookup, TrustedAttestor, attestor_in_kms
 from auditor.collectors.kubernetes.admission.identities import identity, split_identity
 from auditor.collectors.kubernetes.admission.keys import read_keys
 from auditor.collectors.kubernetes.sigstore.policies import Authority, ImagePolicy
@@ -56,16 +56,16 @@ def _ignores_log(authority: Authority) -> bool:
         return False
     if log is None or log.is_null:
         return authority.form == "key" or (root is not None and bool(root.text))
-    return not any((value := log.get(key)) is not None and value.text for key in ("url", "trustRootRef"))
+    return not (log.raw_text_at("url") or log.raw_text_at("trustRootRef"))
 
 
 def _key(base: TrustedAttestor, key: Node, lookup: KeyLookup, home: str) -> TrustedAttestor:
     """Return the attestor for a key. If a text contains several keys, the first one counts."""
     data, kms, name = key.get("data"), key.get("kms"), key.get("secretRef", "name")
     if kms is not None and kms.text:
-        return replace(base, node=kms, form="kms", reference=kms.text, unread=f"the key is stored in `{kms.text}`")
+        return attestor_in_kms(replace(base, node=kms), kms.text)
     if name is not None and name.text:
-        text = lookup.single_value("Secret", home, name.text)
+        text = lookup.single_value(home, name.text)
         secret = replace(base, node=name, form="secret", reference=f"k8s://{home}/{name.text}")
         if text is None:
             return replace(secret, unread=f"no manifest contains Secret `{home}/{name.text}` with exactly one key")
@@ -76,23 +76,13 @@ def _key(base: TrustedAttestor, key: Node, lookup: KeyLookup, home: str) -> Trus
 
 
 def _read_keyless_attestor(base: TrustedAttestor, keyless: Node, authority: Node, roots: set[str]) -> TrustedAttestor:
+    listed = map(identity, items(keyless, "identities"))
+    identities = tuple(each for written in listed for each in split_identity(written, literally=True))
     ignored = keyless.get("insecureIgnoreSCT")
-    identities = tuple(
-        found_identity
-        for i in items(keyless, "identities")
-        for found_identity in split_identity(identity(i), literally=True)
-    )
-    attestor = replace(
-        base,
-        identities=identities,
-        ignores_certificate_transparency=ignored is not None
-        and ignored.tag == "bool"
-        and ignored.text.lower() == "true",
-    )
-    for part in (keyless, authority.get("ctlog"), authority.get("rfc3161timestamp")):
-        name = part.get("trustRootRef") if part is not None else None
-        if name is not None and name.text and name.text not in roots:
-            return replace(
-                attestor, reference=f"TrustRoot/{name.text}", unread=f"no manifest contains TrustRoot `{name.text}`"
-            )
+    ignores = ignored is not None and ignored.tag == "bool" and ignored.text.lower() == "true"
+    attestor = replace(base, identities=identities, ignores_certificate_transparency=ignores)
+    for part in ("keyless", "ctlog", "rfc3161timestamp"):
+        name = authority.raw_text_at(part, "trustRootRef")
+        if name and name not in roots:
+            return replace(attestor, reference=f"TrustRoot/{name}", unread=f"no manifest contains TrustRoot `{name}`")
     return attestor

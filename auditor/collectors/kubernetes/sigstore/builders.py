@@ -39,6 +39,11 @@ class AcceptedBuilders(Struct, frozen=True):
     """Why the policy rejects every attestation."""
 
 
+_UNSUPPORTED = AcceptedBuilders(
+    None, "the policy checks the builder with an expression that `auditor` does not support"
+)
+
+
 def accepted_builders(kind: str, text: str, predicate_type: str) -> AcceptedBuilders:
     """Return the builders that a policy accepts. `kind`: its language, `cue` or `rego`."""
     right = ("predicate", *PATHS.get(predicate_type, "").split("."))
@@ -62,7 +67,7 @@ def _cue(text: str, builder_path: tuple[str, ...]) -> AcceptedBuilders:
             remarks.append("the field is optional, so provenance without a builder is accepted")
         elif (values := _values(value)) is not None:
             ids = values if ids is None else common_builders([ids, values])
-        elif value[:1] == ["=~"] or (value and value[0].startswith("=~")):
+        elif value and value[0].startswith("=~"):
             expression = "".join(value)[2:].strip('"')
             matched = set(list_builders(expression))
             if not matched:
@@ -74,9 +79,7 @@ def _cue(text: str, builder_path: tuple[str, ...]) -> AcceptedBuilders:
     if ids is not None:
         return AcceptedBuilders(sorted(ids))
     if not remarks and "builder" in text:
-        return AcceptedBuilders(
-            None, "the policy checks the builder with an expression that `auditor` does not support"
-        )
+        return _UNSUPPORTED
     return AcceptedBuilders([], remarks=tuple(remarks))
 
 
@@ -119,11 +122,7 @@ def _fields(text: str) -> Iterator[tuple[tuple[str, ...], list[str]]]:
 def _rego(text: str, builder_path: tuple[str, ...]) -> AcceptedBuilders:
     bodies = _bodies(text)
     if bodies is None:
-        return (
-            AcceptedBuilders(None, "the policy checks the builder with an expression that `auditor` does not support")
-            if "builder" in text
-            else AcceptedBuilders([])
-        )
+        return _UNSUPPORTED if "builder" in text else AcceptedBuilders([])
     ids: set[str] = set()
     never: list[str] = []
     for statement in bodies:

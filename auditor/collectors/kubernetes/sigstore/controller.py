@@ -22,7 +22,7 @@ from auditor.collectors.kubernetes.admission.webhooks import Webhook, label_exem
 from auditor.collectors.kubernetes.engines import find_installer
 from auditor.collectors.kubernetes.namespaces import labels_of
 from auditor.model.place import At
-from auditor.readers.text.yaml import Node
+from auditor.readers.text.yaml import Node, text_of
 
 INCLUDE, EXCLUDE = "policy.sigstore.dev/include", "webhooks.knative.dev/exclude"
 WEBHOOK = "policy.sigstore.dev"
@@ -93,13 +93,10 @@ class PolicyController(Struct, frozen=True):
         """Return (effective failure policy, reason, location) of the validating webhook."""
         if self.webhook is not None:
             policy = self.webhook.failure_policy
-            return (
-                policy,
-                f"the failure policy of the webhook is {policy}"
-                if self.webhook.node.get("failurePolicy")
-                else f"the webhook has no failure policy, and the default is {policy}",
-                (self.webhook.failure_at if policy == "Ignore" else None),
-            )
+            reason = f"the failure policy of the webhook is {policy}"
+            if self.webhook.node.get("failurePolicy") is None:
+                reason = f"the webhook has no failure policy, and the default is {policy}"
+            return policy, reason, self.webhook.failure_at if policy == "Ignore" else None
         if not self.certain:
             return None, self.hidden, None
         return "Fail", "the default of the webhook is Fail", None
@@ -107,18 +104,16 @@ class PolicyController(Struct, frozen=True):
     def no_match(self) -> tuple[NoMatch | None, At]:
         """Return what happens to images that match no policy, with the location of the setting. Unknown values mean
         deny."""
-        value = self.settings.node.get("data", "no-match-policy") if self.settings is not None else None
         if self.settings is None:
             return ("deny" if self.certain else None), self.at
-        at = self.settings.at(value if value is not None else None)
-        if value is not None and value.text == "allow":
-            return "allow", at
-        return ("warn" if value is not None and value.text == "warn" else "deny"), at
+        value = self.settings.node.get("data", "no-match-policy")
+        actions: dict[str, NoMatch] = {"allow": "allow", "warn": "warn"}
+        return actions.get(text_of(value), "deny"), self.settings.at(value)
 
     def fails_without_authorities(self) -> bool:
         """Return whether policies without authorities are rejected. This is the default."""
-        value = self.settings.node.get("data", "fail-on-empty-authorities") if self.settings is not None else None
-        return value is None or value.text.lower() not in {"false", "f", "0"}
+        value = self.settings.node.text_at("data", "fail-on-empty-authorities") if self.settings is not None else ""
+        return value.lower() not in {"false", "f", "0"}
 
     def exemptions(self, cluster: str, identities: dict[int, str]) -> Iterator[PossibleExemption]:
         """Return what the webhook excludes, and the namespaces that opt out."""
@@ -166,9 +161,7 @@ def _webhook(configuration: Object | None) -> Webhook | None:
 
 
 def _webhook_name(container: Node | None) -> str:
-    words: list[Node] = []
-    for key in ("command", "args"):
-        words.extend(container.children(key) if container is not None else ())
+    words = [*container.children("command"), *container.children("args")] if container is not None else []
     for index, word in enumerate(words):
         match = _FLAG.match(word.text) if word.kind == "scalar" else None
         if match is not None:

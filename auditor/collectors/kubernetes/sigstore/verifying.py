@@ -21,7 +21,7 @@ from auditor.collectors.kubernetes.admission.extent import (
     sometimes,
 )
 from auditor.collectors.kubernetes.admission.rules import DEMANDS, NAMES, AdmissionRule, Claim, Demand
-from auditor.collectors.kubernetes.admission.selectors import is_empty
+from auditor.collectors.kubernetes.admission.selectors import is_selective
 from auditor.collectors.kubernetes.patterns.references import RESOLVED
 from auditor.collectors.kubernetes.sigstore.controller import SETTINGS, PolicyController
 from auditor.collectors.kubernetes.sigstore.kinds import CLUSTER_IMAGE_POLICY
@@ -75,18 +75,16 @@ def applies_to_pods(policy: ImagePolicy) -> Applicability:
     if not policy.match:
         return YES
     matched = any_of([_matches(policy, node) for node in policy.match])
-    return (
-        matched
-        if matched.why or matched.low
-        else never("its `match` does not select Pods", policy.at(policy.spec("match")))
-    )
+    if matched.why or matched.low:
+        return matched
+    return never("its `match` does not select Pods", policy.at(policy.spec("match")))
 
 
 def _matches(policy: ImagePolicy, node: Node) -> Applicability:
     if node.text_at("resource") != "pods" or node.text_at("version") not in {"v1", "*"} or node.text_at("group"):
         return never(f"its `match` selects {node.text_at('resource') or 'no resource'}, not Pods", policy.at(node))
     selector = node.get("selector")
-    if selector is not None and not selector.is_null and not is_empty(selector):
+    if is_selective(selector):
         return sometimes("its `match` selects only Pods with certain labels", policy.at(selector))
     return YES
 
@@ -123,11 +121,8 @@ def _missing_requirement(authority: Authority, demand: Demand) -> str:
     if authority.passes:
         return f"its authority `{authority.name}` admits every image without verification"
     if demand == "signature":
-        return (
-            f"its authority `{authority.name}` verifies attestations only, not the image signature"
-            if authority.attestations
-            else ""
-        )
+        reason = f"its authority `{authority.name}` verifies attestations only, not the image signature"
+        return reason if authority.attestations else ""
     reasons = []
     for attestation in authority.attestations:
         predicate, error = predicate_types.categorize(full_predicate_type(attestation))
@@ -153,9 +148,8 @@ def rules_for_unmatched_images(
     applied = [policy for policy in policies if not policy.defects and applies_to_pods(policy).high > NEVER]
     for demand in DEMANDS:
         strengths = [(policy, strength_of(policy, demand)) for policy in applied]
-        twins = [
-            policy for policy in applied if policy.id.endswith((")", " again")) or policy.object.unlisted
-        ]  # the cluster may not have them
+        # The cluster may not have them.
+        twins = [policy for policy in applied if policy.id.endswith((")", " again")) or policy.object.unlisted]
         weak = [
             policy for policy, strength in strengths if (policy.warns or strength.shortfalls) and policy not in twins
         ]

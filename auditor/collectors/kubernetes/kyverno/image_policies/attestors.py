@@ -6,9 +6,15 @@ from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.admission.attestors import KeyLookup, TrustedAttestor, keep_joint_groups
+from auditor.collectors.kubernetes.admission.attestors import (
+    KeyLookup,
+    TrustedAttestor,
+    attestor_in_kms,
+    classify_mirror,
+    classify_root,
+    keep_joint_groups,
+)
 from auditor.collectors.kubernetes.admission.identities import identity, split_identity
-from auditor.collectors.kubernetes.admission.trust_roots import classify_mirror, classify_root
 from auditor.collectors.kubernetes.kyverno.attestors import attestors_from_text
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy
 from auditor.model.facts.kubernetes import SignerGroup, TrustRoot
@@ -33,22 +39,16 @@ def _list_attestors(policy: ImagePolicy, lookup: KeyLookup) -> Iterator[TrustedA
         for name in sorted(list_names(expression.text).keys_of("attestors")):
             uses.setdefault(name, ("signature", 0))
     for number, node in enumerate(items(policy.object.node.get("spec"), "attestors"), 1):
-        name_node = node.get("name")
-        if name_node is None or name_node.text not in uses:
+        name = node.raw_text_at("name")
+        if node.get("name") is None or name not in uses:
             continue
-        purpose, alternatives = uses[name_node.text]
-        verifies = _list_verified(policy, name_node.text)
-        signer_groups = tuple(_list_signer_groups(policy, name_node.text))
+        (purpose, alternatives), verifies = uses[name], _list_verified(policy, name)
+        groups = tuple(_list_signer_groups(policy, name))
         for attestor in _attestor(node, policy.object.node, lookup):
-            path = f"{number}{attestor.path}"
-            yield replace(
-                attestor,
-                path=path,
-                purpose=purpose,
-                alternatives=alternatives,
-                verifies=verifies,
-                signer_groups=signer_groups,
+            used = replace(
+                attestor, purpose=purpose, alternatives=alternatives, verifies=verifies, signer_groups=groups
             )
+            yield replace(used, path=f"{number}{attestor.path}")
 
 
 def _list_signer_groups(policy: ImagePolicy, name: str) -> Iterator[SignerGroup]:
@@ -78,10 +78,8 @@ def _attestor(node: Node, policy: Node, lookup: KeyLookup) -> list[TrustedAttest
         certs = notary.get("certs", "value") or notary.get("certs")
         if certs is None or certs.kind != "scalar":
             return [TrustedAttestor("", notary, "", "notary", unread="an expression sets the certificates")]
-        return [
-            replace(t, form="notary")
-            for t in attestors_from_text(TrustedAttestor("", certs, "", "notary"), certs.text, policy, lookup)
-        ]
+        attestors = attestors_from_text(TrustedAttestor("", certs, "", "notary"), certs.text, policy, lookup)
+        return [replace(each, form="notary") for each in attestors]
     if cosign is None or cosign.kind != "map":
         return [TrustedAttestor("", node, "", "none")]
 
@@ -98,11 +96,7 @@ def _attestor(node: Node, policy: Node, lookup: KeyLookup) -> list[TrustedAttest
         proof_repository=cosign.text_at("source", "repository"),
         key_state="placeholder" if "FILL_IN" in cosign.text_at("trustedRoot", "value") else "",
     )
-    forms = [
-        part
-        for part in (_form(base, cosign, form, policy, lookup) for form in ("key", "keyless", "certificate"))
-        if part
-    ]
+    forms = [part for form in ("key", "keyless", "certificate") if (part := _form(base, cosign, form, policy, lookup))]
     if len(forms) > 1:  # Kyverno does not document the precedence, so all of them count
         return [replace(t, path=f".{number}{t.path}") for number, part in enumerate(forms, 1) for t in part]
     return forms[0] if forms else [TrustedAttestor("", node, "", "none")]
@@ -142,17 +136,12 @@ def _key(base: TrustedAttestor, key: Node, policy: Node, lookup: KeyLookup) -> l
     if data is not None and data.text:
         return attestors_from_text(replace(base, node=data), data.text, policy, lookup)
     if kms is not None and kms.text:
-        return [replace(base, node=kms, form="kms", reference=kms.text, unread=f"the key is stored in `{kms.text}`")]
+        return [attestor_in_kms(replace(base, node=kms), kms.text)]
     if expression is not None:
         tenant = any(word in expression.text for word in ("object.", "request.", "oldObject."))
         shown = " ".join(expression.text.split())[:200]
-        return [
-            replace(
-                base,
-                node=expression,
-                key_state="tenant" if tenant else "variable",
-                reference=shown,
-                unread="" if tenant else f"the expression `{shown}` sets the key",
-            )
-        ]
+        base = replace(base, node=expression, reference=shown)
+        if tenant:
+            return [replace(base, key_state="tenant")]
+        return [replace(base, key_state="variable", unread=f"the expression `{shown}` sets the key")]
     return attestors_from_text(base, "", policy, lookup)

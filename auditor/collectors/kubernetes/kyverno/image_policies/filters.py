@@ -11,8 +11,12 @@ from auditor.collectors.kubernetes.patterns.automata import STAR, wildcard
 
 def includes_all_images(begins: Prefixes, references: list[str]) -> bool:
     """Return whether a filter certainly includes every image that matches the policy's globs."""
-    heads = [re.split(r"[*?\[{\\]", text)[0] for text in references] or [""]
-    return begins == () or (begins is not None and all(head.startswith(begins) for head in heads))
+    return begins == () or (begins is not None and all(head.startswith(begins) for head in list_heads(references)))
+
+
+def list_heads(references: list[str]) -> list[str]:
+    """Return the text of each glob before its first wildcard. A policy without globs matches every image."""
+    return [re.split(r"[*?\[{\\]", text)[0] for text in references] or [""]
 
 
 def includes_filter(begins: Prefixes, other_begins: Prefixes) -> bool:

@@ -99,11 +99,8 @@ def read_image_policy(obj: Object, identity: str, release: tuple[int, int] | Non
     )
     names = {reader.text(a.get("name")) for a in items(spec, "attestors")}
     for name in sorted({n for v in verified for n in v.attestors} - names):
-        defects.append(
-            Remark(
-                message=f"a validation refers to attestor `{name}`, which the policy does not define", at=obj.at(spec)
-            )
-        )
+        message = f"a validation refers to attestor `{name}`, which the policy does not define"
+        defects.append(Remark(message=message, at=obj.at(spec)))
     defects.extend(
         Remark(message=message, at=obj.at(node)) for message, node in api_server.object_defects(obj, release)
     )

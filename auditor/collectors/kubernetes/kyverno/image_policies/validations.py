@@ -14,9 +14,11 @@ from msgspec.structs import replace
 from auditor.collectors.kubernetes.patterns.regexps import search_globs
 from auditor.readers.text.cel import CelError, Term, list_names, parse
 
-_OPEN = {"startsWith", "endsWith", "contains"}
+_OPEN = (("call", "has"), ("method", "startsWith"), ("method", "endsWith"), ("method", "contains"))
+"""Kind and name of the conditions that accept values without listing them."""
 _FUNCTIONS = {"verifyImageSignatures", "verifyAttestationSignatures", "extractPayload"}
 _GLOBALS = {"images", "variables", "attestors", "attestations"}
+_TRUE = Term("literal", (), value=True)
 _MAX_TERMS = 400
 """Maximum size of an expression with its variables. It also limits the depth of recursion."""
 CATEGORIES = ("containers", "initContainers", "ephemeralContainers")
@@ -124,11 +126,7 @@ def _term_requirements(term: Term) -> list[Demanded]:
         return [requirement for part in term.parts for requirement in _term_requirements(part)]
     if term.kind == "||" and len(term.parts) == 2 and _means_no_containers(term.parts[0]):
         return _term_requirements(term.parts[1])
-    if (
-        term.kind == "choice"
-        and _means_no_containers(Term("!", term.parts[:1]))
-        and term.parts[2] == Term("literal", (), value=True)
-    ):
+    if term.kind == "choice" and _means_no_containers(Term("!", term.parts[:1])) and term.parts[2] == _TRUE:
         return _term_requirements(term.parts[1])
     if term.kind == "method" and term.value == "all" and len(term.parts) == 3 and term.parts[1].kind == "name":
         over, variable, body = term.parts
@@ -151,11 +149,9 @@ def _means_no_containers(term: Term) -> bool:
 
 def _substitute(term: Term, name: Term, replacement: Term) -> Term:
     """Replace a name in a term."""
-    return (
-        replacement
-        if term == name
-        else Term(term.kind, tuple(_substitute(part, name, replacement) for part in term.parts), term.value)
-    )
+    if term == name:
+        return replacement
+    return Term(term.kind, tuple(_substitute(part, name, replacement) for part in term.parts), term.value)
 
 
 def _images(term: Term) -> list[_Images]:
@@ -167,11 +163,7 @@ def _images(term: Term) -> list[_Images]:
         return [_Images(categories, begins) for begins, categories in by_prefix.items()]
     if term.kind == "method" and term.value == "orValue" and term.parts[1:] == (Term("list"),):
         return _images(term.parts[0])
-    if (
-        term.kind == "choice"
-        and term.parts[2] == Term("list")
-        and term.parts[0] == Term("call", term.parts[1:2], "has")
-    ):
+    if term.kind == "choice" and term.parts[::2] == (Term("call", term.parts[1:2], "has"), Term("list")):
         return _images(term.parts[1])
     if term.kind == "method" and term.value == "filter" and len(term.parts) == 3 and not _verifies(term.parts[2]):
         begins = _prefixes(term.parts[2], term.parts[1])
@@ -198,18 +190,14 @@ def _image_requirements(term: Term, image: Term, images: _Images) -> list[Demand
         return [requirement for part in term.parts for requirement in _image_requirements(part, image, images)]
     if not _verifies(term):
         return []
-    if term.kind == "==" and term.parts[1] == Term("literal", (), value=True):
+    if term.kind == "==" and term.parts[1] == _TRUE:
         return _image_requirements(term.parts[0], image, images)
     if term.kind == "||":
         return [_alternative_values([_image_requirements(part, image, images) for part in term.parts])]
     if patterns := _list_patterns(term):
         attestation, path = _payload(term.parts[0], image)
         return [Payload(images.categories, attestation, path, (), images.begins, patterns)]
-    if (
-        (term.kind == "call" and term.value == "has")
-        or term.kind == "!="
-        or (term.kind == "method" and term.value in _OPEN)
-    ):
+    if term.kind == "!=" or (term.kind, term.value) in _OPEN:
         attestation, path = _payload(term.parts[0], image)
         return [Payload(images.categories, attestation, path, (), images.begins)]
     if term.kind not in {"==", "in", ">", ">="}:

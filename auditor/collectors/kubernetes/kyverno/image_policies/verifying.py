@@ -1,6 +1,5 @@
 """Rules of ImageValidatingPolicies: what they require, and to which Pods and containers they apply."""
 
-import re
 from typing import Literal
 
 from msgspec.structs import replace
@@ -23,7 +22,7 @@ from auditor.collectors.kubernetes.admission.match_constraints import selected_o
 from auditor.collectors.kubernetes.admission.requests import DEBUGGING
 from auditor.collectors.kubernetes.admission.rules import NAMES, PREDICATES, AdmissionRule, Claim, Demand, in_namespace
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, find_selected_names
-from auditor.collectors.kubernetes.kyverno.image_policies.filters import includes_all_images, limit_claim
+from auditor.collectors.kubernetes.kyverno.image_policies.filters import includes_all_images, limit_claim, list_heads
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy, effective_settings
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import CATEGORIES, Verification
 from auditor.collectors.kubernetes.kyverno.installation import Kyverno
@@ -74,16 +73,8 @@ def image_policy_rules(
     for demand in PREDICATES if policy.attestations else ():
         lacking, unsure = _attestations(policy, kyverno, demand, all_policies)
         filtered, unfollowed = _find_filtered_validations(policy, kyverno, demand, all_policies)
-        verified_claims = [limit_claim(claim, filtered) for claim in claims]
-        rules.append(
-            replace(
-                signature_rule,
-                demand=demand,
-                claims=verified_claims,
-                shortfalls=lacking,
-                doubts=unsure + unfollowed + doubts,
-            )
-        )
+        limited, open_points = [limit_claim(claim, filtered) for claim in claims], unsure + unfollowed + doubts
+        rules.append(replace(signature_rule, demand=demand, claims=limited, shortfalls=lacking, doubts=open_points))
     return rules
 
 
@@ -104,20 +95,21 @@ def enforces(policy: ImagePolicy) -> Applicability:
     if not policy.at_admission:
         return never("it does not apply at admission", policy.at(policy.spec("evaluation")))
     if not policy.denies:
-        return never(
-            "its `validationActions` do not contain Deny, so it only reports",
-            policy.at(policy.spec("validationActions")),
-        )
+        reason = "its `validationActions` do not contain Deny, so it only reports"
+        return never(reason, policy.at(policy.spec("validationActions")))
     return YES
+
+
+def _list_effective(policy: ImagePolicy) -> list[Verification]:
+    """Return the verifications that can reject an image."""
+    return [each for each in policy.verified if each.needed > 0 and each.attestors]
 
 
 def _names(policy: ImagePolicy, demand: Demand) -> set[str]:
     """Return the names of attestations that meet a requirement, "" for the image signature."""
-    return (
-        {""}
-        if demand == "signature"
-        else {a.name for a in policy.attestations if a.predicate == demand and not a.error}
-    )
+    if demand == "signature":
+        return {""}
+    return {a.name for a in policy.attestations if a.predicate == demand and not a.error}
 
 
 # upstream: kyverno/kyverno pkg/image/verification/evaluator/policy.go, since 1.19
@@ -134,12 +126,8 @@ def _verified_otherwise(
         if other_policy is policy or not _may_overlap(policy, other_policy):
             continue
         required_names = _names(other_policy, demand)
-        kinds = {
-            c
-            for v in other_policy.verified
-            if v.needed > 0 and v.attestors and v.attestation not in required_names
-            for c in v.categories
-        }
+        others = (each for each in _list_effective(other_policy) if each.attestation not in required_names)
+        kinds = {category for each in others for category in each.categories}
         narrowed = (
             other_policy.namespace
             or other_policy.object.unlisted
@@ -153,11 +141,8 @@ def _verified_otherwise(
 
 def _may_overlap(first_policy: ImagePolicy, other_policy: ImagePolicy) -> bool:
     """Return whether two policies can match the same image. They cannot if their patterns start differently."""
-    begins, other_prefixes = (
-        [re.split(r"[*?\[{\\]", text)[0] for text in policy.references] or [""]
-        for policy in (first_policy, other_policy)
-    )
-    return any(a.startswith(b) or b.startswith(a) for a in begins for b in other_prefixes)
+    heads, other_heads = list_heads(first_policy.references), list_heads(other_policy.references)
+    return any(a.startswith(b) or b.startswith(a) for a in heads for b in other_heads)
 
 
 def _containers(
@@ -169,36 +154,25 @@ def _containers(
     """
     required_names, demand_name = _names(policy, demand), NAMES[demand]
     location = policy.at(policy.spec("validations") or policy.object.node)
-    replaced = [
-        i
-        for i in items(policy.object.node.get("spec"), "images")
-        if (name := i.get("name")) is not None and name.text in CATEGORIES
-    ]
+    replaced = [each for each in items(policy.object.node, "spec", "images") if each.text_at("name") in CATEGORIES]
     if replaced:
         return [Reason("its `images` replace the built-in list of containers", policy.at(replaced[0]))], []
-    verifications = [v for v in policy.verified if v.needed > 0 and v.attestors]
+    verifications = _list_effective(policy)
     verified_kinds = {c for v in verifications if v.attestation in required_names for c in v.categories}
     if policy.not_understood and not set(CATEGORIES) <= verified_kinds:
         return [], ["a validation contains an expression that `auditor` does not support"]
     required = effective_settings(policy, kyverno)[0]
     if not verified_kinds:
-        return [
-            Reason(
-                f"no validation verifies the {'image signature' if '' in required_names else demand_name}",
-                location,
-            )
-        ], []
+        what = "image signature" if "" in required_names else demand_name
+        return [Reason(f"no validation verifies the {what}", location)], []
     missing = [c for c in CATEGORIES if c not in verified_kinds]
     certain, maybe = _verified_otherwise(policy, demand, all_policies)
-    unverified = [
-        c for c in missing if c in certain or any(c in v.categories for v in verifications)
-    ]  # another validation verifies these, which satisfies `required`
+    # Another validation verifies these, which satisfies `required`.
+    unverified = [c for c in missing if c in certain or any(c in v.categories for v in verifications)]
     if unverified:
         return [Reason(f"its validations do not verify the {demand_name} of {', '.join(unverified)}", location)], []
-    if required and maybe & set(missing):
-        return [], [
-            f"another policy may verify something else for {', '.join(sorted(maybe & set(missing)))}, which satisfies `required`"
-        ]
+    if required and (kinds := ", ".join(sorted(maybe & set(missing)))):
+        return [], [f"another policy may verify something else for {kinds}, which satisfies `required`"]
     if not missing or required:
         return [], []
     if required is None:
@@ -212,7 +186,7 @@ def _find_filtered_validations(
     """Return the validations whose filters leave some images unverified, and the reasons why the result is
     uncertain."""
     required_names = _names(policy, demand)
-    verifications = [v for v in policy.verified if v.needed > 0 and v.attestors]
+    verifications = _list_effective(policy)
     relevant = [v for v in verifications if v.attestation in required_names]
     if all(includes_all_images(v.begins, policy.references) for v in relevant):
         return [], []
@@ -233,25 +207,20 @@ def _sees(policy: ImagePolicy, view: NamespaceView, operation: str) -> Applicabi
     if constraints is None:
         return never("it has no `matchConstraints`", policy.at())
     excluded = list(items(constraints, "excludeResourceRules"))
+    rules = [_rule(r, operation, policy) for r in items(constraints, "resourceRules")]
+    conditions = items(policy.object.node, "spec", "matchConditions")
     parts = [
         in_namespace(policy.namespace, view, policy.at()),
-        _any_rule(policy, constraints, operation),
+        any_of(rules) if rules else never("it has no `resourceRules`", policy.at(constraints)),
         *(
             none_of(_rule(r, operation, policy), "its `excludeResourceRules` exclude Pods", policy.at(r))
             for r in excluded
         ),
-        meets_conditions(
-            items(policy.object.node.get("spec"), "matchConditions"), view, operation, policy.at, "its match condition"
-        ),
+        meets_conditions(conditions, view, operation, policy.at, "its match condition"),
     ]
     if operation == "UPDATE":
         parts.append(_includes_ephemeral_containers(policy, constraints, excluded))
     return all_of([*parts, selected_objects(constraints, view, policy.object, "Pods")])
-
-
-def _any_rule(policy: ImagePolicy, constraints: Node, operation: str) -> Applicability:
-    rules = [_rule(r, operation, policy) for r in items(constraints, "resourceRules")]
-    return any_of(rules) if rules else never("it has no `resourceRules`", policy.at(constraints))
 
 
 def _includes_ephemeral_containers(policy: ImagePolicy, constraints: Node, excluded: list[Node]) -> Applicability:
@@ -277,16 +246,10 @@ def _rule(node: Node, operation: str, policy: ImagePolicy, subresource: str = ""
         and {"", "*"} & set(texts("apiGroups"))
         and {"v1", "*"} & set(texts("apiVersions"))
     ):
-        return Applicability(
-            NEVER, NEVER, (Reason(f"it matches {', '.join(texts('resources')) or 'nothing'}, not Pods", at),)
-        )
+        return never(f"it matches {', '.join(texts('resources')) or 'nothing'}, not Pods", at)
     if not {operation, "*"} & set(texts("operations")):
-        return Applicability(
-            NEVER,
-            NEVER,
-            (Reason(f"it matches {', '.join(texts('operations')) or 'no operation'}, not {operation}", at),),
-        )
-    if (scope := node.get("scope")) is not None and scope.text == "Cluster":
+        return never(f"it matches {', '.join(texts('operations')) or 'no operation'}, not {operation}", at)
+    if node.text_at("scope") == "Cluster":
         return NO
     if texts("resourceNames"):
         return sometimes(f"it matches only Pods named {', '.join(texts('resourceNames'))}", at)
