@@ -246,8 +246,6 @@ def load(name: str) -> Collector:
     module = load_module(name)
     members = vars(module)
     offered = {field: members[field] for field in Collector.__struct_fields__[1:] if field in members}
-    if "unasked" in members:  # an alias
-        offered.setdefault("excluded_kinds", module.unasked)
     if "ASPECTS" in members:
         offered.setdefault("aspects", lambda _: module.ASPECTS)
     return Collector(name, **offered)

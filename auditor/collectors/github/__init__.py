@@ -117,30 +117,21 @@ def check(config: Config, node: Node) -> None:
     """Raise Mismatch for options that cannot be used for requests."""
     from auditor.collectors.github import repositories
 
+    def refuse(key: str, problem: str, hint: str = "") -> Mismatch:
+        return Mismatch(f"sources.github.{key}: {problem}", node.get(key) or node, hint)
+
     if not config.repositories:
-        raise Mismatch(
-            "sources.github.repositories is empty",
-            node,
-            "Set it to `[OWNER/NAME]`, or to `[OWNER/*]` for all repositories.",
-        )
+        hint = "Set it to `[OWNER/NAME]`, or to `[OWNER/*]` for all repositories."
+        raise Mismatch("sources.github.repositories is empty", node, hint)
     for number, entry in enumerate(config.repositories):
         if problem := repositories.find_error(entry):
             raise Mismatch(f"sources.github.repositories: {problem}", node.get("repositories", number) or node)
     if problem := config.api_url and address.find_url_problem(config.api_url, insecure=config.insecure):
-        raise Mismatch(
-            f"sources.github.api_url: {problem}",
-            node.get("api_url") or node,
-            "For GitHub Enterprise Server, use https://HOST/api/v3.",
-        )
+        raise refuse("api_url", problem, "For GitHub Enterprise Server, use https://HOST/api/v3.")
     if not re.fullmatch(r"[1-9]\d{0,3}d", config.since):
-        raise Mismatch(
-            f"sources.github.since: `{config.since}` must be a number of days, such as 90d", node.get("since") or node
-        )
+        raise refuse("since", f"`{config.since}` must be a number of days, such as 90d")
     if not re.fullmatch(r"[0-9]{1,4}[mh]", config.max_wait):
-        raise Mismatch(
-            f"sources.github.max_wait: `{config.max_wait}` must be a number of minutes or hours, such as 90m or 3h",
-            node.get("max_wait") or node,
-        )
+        raise refuse("max_wait", f"`{config.max_wait}` must be a number of minutes or hours, such as 90m or 3h")
 
 
 def list_credentials(config: Config) -> Iterator[CredentialUse]:

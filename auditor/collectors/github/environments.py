@@ -145,23 +145,20 @@ def _matches_any(patterns: list[str], name: str) -> bool:
     return any(fnmatchcase(name.lower(), pattern.lower()) for pattern in patterns)
 
 
+def _name_reviewer(entry: dict[str, Any]) -> str:
+    return f"{str(entry['type']).lower()} {entry['reviewer'].get('slug') or entry['reviewer']['login']}"
+
+
 def _read_reviews(repository: GithubRepository, page: ResponseDocument, number: int) -> Iterator[DeploymentReview]:
     for index, rule in enumerate(page.value["environments"][number]["protection_rules"]):
         if rule["type"] == "required_reviewers" and rule["reviewers"] and not plans.lacks(repository, "reviewers"):
             prevented = rule.get("prevent_self_review", False)  # omitted by servers without this option
             if not isinstance(prevented, bool):
                 raise TypeError("a setting that is neither on nor off")
-            reviewers = [(str(entry["type"]).lower(), entry["reviewer"]) for entry in rule["reviewers"]]
+            reviewers = [(_name_reviewer(entry), entry["reviewer"]) for entry in rule["reviewers"]]
             yield DeploymentReview(
-                reviewers=[
-                    f"{reviewer_type} {reviewer.get('slug') or reviewer['login']}"
-                    for reviewer_type, reviewer in reviewers
-                ],
-                machine_accounts=[
-                    f"{reviewer_type} {reviewer.get('slug') or reviewer['login']}"
-                    for reviewer_type, reviewer in reviewers
-                    if _is_machine(repository, reviewer)
-                ],
+                reviewers=[name for name, _ in reviewers],
+                machine_accounts=[name for name, reviewer in reviewers if _is_machine(repository, reviewer)],
                 self_review=not prevented,
                 at=page.at("environments", number, "protection_rules", index, "prevent_self_review"),
             )

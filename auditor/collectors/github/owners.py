@@ -27,28 +27,16 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             "/codeowners/errors", needs="Contents: read", page=f"/blob/{repository.default_branch}/.github/CODEOWNERS"
         )
     except RequestError as error_:
-        if (
-            error_.status == 404 and repository.overview.value["data"]["repository"].get("codeowners") is None
-        ):  # GitHub also returns 404 without the permission
+        # GitHub also returns 404 without the permission.
+        if error_.status == 404 and repository.overview.value["data"]["repository"].get("codeowners") is None:
             return
         raise
-    errors = [
-        Remark(
-            message=f"line {error.get('line')}: {error.get('kind')}, {error.get('suggestion') or error.get('source')}",
-            at=at,
-        )
-        for at, error in response.each("errors", show="line")
-    ]
-    lines = [str(error.get("line")) for _, error in response.each("errors", show="line")][:_MAX_ERRORS]
-    invalid = [int(line) for line in lines if line.isdecimal()]
-    more = (
-        [Remark(message=f"{len(errors) - _MAX_ERRORS} more errors", at=errors[_MAX_ERRORS].at)]
-        if len(errors) > _MAX_ERRORS
-        else []
-    )
-    yield (
-        f"{repository.name}/CODEOWNERS",
-        HostedCodeOwners(
-            at=response.at(), origin="live", errors=errors[:_MAX_ERRORS] + more, invalid_lines=invalid or UNSET
-        ),
-    )
+    listed, errors = list(response.each("errors", show="line")), []
+    for at, error in listed[:_MAX_ERRORS]:
+        detail = error.get("suggestion") or error.get("source")
+        errors.append(Remark(message=f"line {error.get('line')}: {error.get('kind')}, {detail}", at=at))
+    if len(listed) > _MAX_ERRORS:
+        errors.append(Remark(message=f"{len(listed) - _MAX_ERRORS} more errors", at=listed[_MAX_ERRORS][0]))
+    invalid = [int(line) for _, error in listed[:_MAX_ERRORS] if (line := str(error.get("line"))).isdecimal()]
+    owners = HostedCodeOwners(at=response.at(), origin="live", errors=errors, invalid_lines=invalid or UNSET)
+    yield f"{repository.name}/CODEOWNERS", owners

@@ -73,13 +73,8 @@ def list_repositories(
     for glob in globs:
         matching = {name: settings for name, settings in available.items() if fnmatchcase(name.lower(), glob.lower())}
         if not matching:
-            yield (
-                glob,
-                RequestError(
-                    "GitHub returned no repository that matches.",
-                    "Check the name and the repository access of the token.",
-                ),
-            )
+            hint = "Check the name and the repository access of the token."
+            yield glob, RequestError("GitHub returned no repository that matches.", hint)
         for name, settings in matching.items():
             reason = _find_exclusion_reason(name, settings, exclusions, without or Without())
             if reason and name not in exact:

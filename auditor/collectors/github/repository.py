@@ -3,7 +3,7 @@
 import functools
 import re
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 from urllib.parse import urlsplit
 
@@ -36,7 +36,7 @@ Item = tuple[str, Fact] | Gap
 """A fact with its ID, or a gap."""
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class GithubRepository:
     """A repository on GitHub."""
 
@@ -49,6 +49,25 @@ class GithubRepository:
     """Whether the configuration names it without a glob."""
     files: bool = False
     """Whether its files are read as well."""
+
+    # The steps of the collector fill these fields for later steps.
+    deploying_branches: set[str] = field(default_factory=set)
+    """The names and patterns of the branches that environments allow."""
+    protected: set[str] = field(default_factory=set)
+    """The production branches with classic protection, from the rules."""
+    rule_locations: dict[str, At] = field(default_factory=dict)
+    """Production branch -> the location of GitHub's list of its rules."""
+    listed_actors: dict[str, str] = field(default_factory=dict)
+    """The actors in bypass lists and push restrictions, each with its name if the response contains it."""
+    branch_commits: dict[str, set[str]] = field(default_factory=dict)
+    """Production branch -> commits that it is known to contain, from its history."""
+    merge_times: dict[tuple[str, str], str] = field(default_factory=dict)
+    """(production branch, commit) -> since when the branch contains it. Empty unless a merge commit added it."""
+    pushes_by_account: dict[tuple[str, bool], list[tuple[str, str]] | RequestError] = field(default_factory=dict)
+    """The pushes that were looked up to prove the write access of reviewers."""
+    _page_sizes: dict[str, int] = field(default_factory=dict)
+    """Query -> the number of entries per request, if GitHub did not respond to the original number."""
+    _results: dict[str, Any] = field(default_factory=dict)
 
     @property
     def path(self) -> str:
@@ -157,79 +176,25 @@ class GithubRepository:
             raise result
         return result
 
-    @functools.cached_property
-    def _results(self) -> dict[str, Any]:
-        return {}
-
-    @functools.cached_property
-    def deploying_branches(self) -> set[str]:
-        """Return the names and patterns of the branches that environments allow. They are added while the environments
-        are read."""
-        return set()
-
-    @functools.cached_property
-    def protected(self) -> set[str]:
-        """Return the production branches with classic protection. They are added while the rules are read."""
-        return set()
-
-    @functools.cached_property
-    def branch_commits(self) -> dict[str, set[str]]:
-        """Return commits that each production branch is known to contain. They are added while its history is read."""
-        return {}
-
-    @functools.cached_property
-    def merge_times(self) -> dict[tuple[str, str], str]:
-        """Return since when a production branch contains a commit, by branch and commit. The time is empty unless a merge
-        commit added it. They are added while its history is read."""
-        return {}
-
-    @functools.cached_property
-    def rule_locations(self) -> dict[str, At]:
-        """Return the location of GitHub's list of rules for each production branch. They are added while the rules are
-        read."""
-        return {}
-
-    @functools.cached_property
-    def listed_actors(self) -> dict[str, str]:
-        """Return the actors in bypass lists and push restrictions, each with its name if the response contains it. They
-        are added while the rules are read."""
-        return {}
-
-    @functools.cached_property
-    def pushes_by_account(self) -> dict[tuple[str, bool], list[tuple[str, str]] | RequestError]:
-        """Return the pushes that were looked up to prove write access. They are added while the reviews are read."""
-        return {}
-
     @property
     def environment_pages(self) -> list[ResponseDocument]:
         """Return the list of environments. It is requested only once. Raises RequestError."""
-        if isinstance(self._environments, RequestError):
-            raise self._environments
-        return self._environments
-
-    @functools.cached_property
-    def _environments(self) -> list[ResponseDocument] | RequestError:
-        try:
-            return list(self.pages("/environments", needs="Actions: read", page="/settings/environments"))
-        except RequestError as error:
-            return error
+        pages = self.pages("/environments", needs="Actions: read", page="/settings/environments")
+        return self.once("environments", lambda: list(pages))
 
     @property
     def collaborators(self) -> Collaborators:
         """Return the collaborators that the token can see. They are requested only once. Raises RequestError."""
-        if isinstance(self._collaborators, RequestError):
-            raise self._collaborators
-        return self._collaborators
+        return self.once("collaborators", self._read_collaborators)
 
-    @functools.cached_property
-    def _collaborators(self) -> Collaborators | RequestError:
+    def _read_collaborators(self) -> Collaborators:
         try:
             return collaborators.read(self.api, self.path, self.page("/settings/access"))
         except RequestError as error:
             needs_role = self.role in ("read", "triage") and roles.can_be_cause(error)
             if needs_role or "push access" in error.message:
-                return self.api.require_role("administrator", error.permission or "Metadata: read", error)
-            return error
+                raise self.api.require_role("administrator", error.permission or "Metadata: read", error) from None
+            raise
 
     @functools.cached_property
     def teams(self) -> list[dict[str, Any]] | RequestError:
@@ -304,11 +269,6 @@ class GithubRepository:
         except RequestError as error:
             raise self._explain(error, needs) from None
 
-    @functools.cached_property
-    def page_sizes(self) -> dict[str, int]:
-        """Return for each query the number of entries per request, if GitHub did not respond to the original number."""
-        return {}
-
     def query(
         self,
         name: str,
@@ -340,21 +300,19 @@ class GithubRepository:
         }
         size_error: RequestError | None = None
         while True:
-            size = self.page_sizes.get(name, first)
+            size = self._page_sizes.get(name, first)
             smaller: dict[str, Any] = {"first": size} if size != first else {}
             try:
                 response = self.api.query(name, text, **arguments | smaller)
                 break
             except RequestError as error:
+                if not error.too_large and size_error is not None and self.api.context.answers.replay:
+                    raise size_error from None
                 if not error.too_large:
-                    raise (
-                        size_error
-                        if size_error is not None and self.api.context.answers.replay
-                        else self._explain(error, needs)
-                    ) from None
+                    raise self._explain(error, needs) from None
                 if size < 2:
                     raise
-                size_error, self.page_sizes[name] = error, size // 4 or 1
+                size_error, self._page_sizes[name] = error, size // 4 or 1
         if not isinstance(response.value["data"].get("repository"), dict):
             raise RequestError(f"GitHub returned no repository for the query `{name}`.", source=response.source)
         return response

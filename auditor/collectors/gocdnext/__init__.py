@@ -16,7 +16,6 @@ merely unknown is no finding.
 import os
 import re
 from collections.abc import Iterator
-from datetime import UTC, timedelta
 from pathlib import Path
 from typing import TYPE_CHECKING, Literal
 
@@ -31,7 +30,9 @@ from auditor.model.gap import Gap
 from auditor.model.record import Fact, Record
 from auditor.readers.http import address, authentication
 from auditor.readers.text.decode import Mismatch
-from auditor.readers.text.times import format_time, parse_time
+from auditor.readers.text.times import days_before
+from auditor.readers.text.times import format_time as format_time
+from auditor.readers.text.times import parse_time as parse_time
 from auditor.readers.text.yaml import Node
 
 if TYPE_CHECKING:
@@ -91,8 +92,7 @@ class Config(Record, frozen=True, kw_only=True):
 
     def period(self, as_of: str) -> Period:
         """Return the audit period that ends at `as_of`."""
-        start = parse_time(as_of).astimezone(UTC) - timedelta(days=int(self.since.removesuffix("d")))
-        return Period(start=format_time(start), end=as_of)
+        return Period(start=days_before(as_of, int(self.since.removesuffix("d"))), end=as_of)
 
 
 def repositories(config: Config, root: Path) -> list[tuple[Path, bool]]:

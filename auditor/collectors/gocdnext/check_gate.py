@@ -48,20 +48,14 @@ def check_gate(job: Job, version: Version) -> list[Diagnostic]:
             refuse("duplicate-label", f'duplicate label "{clip(override.label)}" in `quorum_by_label`', override.at)
         seen.add(override.label)
         if override.required is None or override.required < 1:
-            refuse(
-                "invalid-value",
-                f'label "{clip(override.label)}" in `quorum_by_label` must require 1 or more approvals',
-                override.at,
-            )
+            problem = f'label "{clip(override.label)}" in `quorum_by_label` must require 1 or more approvals'
+            refuse("invalid-value", problem, override.at)
         elif version != "documented" and 0 < entries < override.required:
             problem = f'label "{clip(override.label)}" in `quorum_by_label` requires {override.required} approvals, {but_entries}'
             refuse("quorum-over-entries", problem, override.at)
     if job.timeout is not None and not _is_valid_timeout(job.timeout.text.strip()):
-        refuse(
-            "invalid-value",
-            "`timeout` of an approval gate must be `never`, or between 1m and 2160h without the unit d",
-            job.timeout.at,
-        )
+        problem = "`timeout` of an approval gate must be `never`, or between 1m and 2160h without the unit d"
+        refuse("invalid-value", problem, job.timeout.at)
     return diagnostics
 
 

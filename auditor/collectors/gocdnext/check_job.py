@@ -190,14 +190,10 @@ def _check_deploy(checker: _JobChecker, node: Node | None, version: Version) -> 
     if not job.is_executable:
         checker.refuse("not-executable", "`deploy` requires a job that runs a script or a plugin", deploy.at)
     environment = text_of(deploy.environment).strip()
-    if not ENVIRONMENT.fullmatch(environment):
-        checker.refuse(
-            "invalid-value",
-            f'"{clip(environment)}" is not a valid environment name'
-            if environment
-            else "`deploy` requires `environment`",
-            deploy.at,
-        )
+    if not environment:
+        checker.refuse("invalid-value", "`deploy` requires `environment`", deploy.at)
+    elif not ENVIRONMENT.fullmatch(environment):
+        checker.refuse("invalid-value", f'"{clip(environment)}" is not a valid environment name', deploy.at)
     for name, value in (("version", deploy.version), ("revision", deploy.revision)):
         _check_deploy_text(checker, name, value, version)
     target = node.get("target") if node is not None else None

@@ -192,22 +192,12 @@ def _check_order(pipeline: Pipeline) -> Iterator[Diagnostic]:
             if need.text == job.name:
                 yield Diagnostic("needs-itself", f'job "{job.name}" needs itself', need.at)
             elif other is None:
-                yield Diagnostic(
-                    "needs-unknown",
-                    f'job "{job.name}" needs "{clip(need.text)}", which is not a job of this pipeline',
-                    need.at,
-                )
-            elif (
-                stage_name in position
-                and other.stage is not None
-                and position.get(other.stage.text, -1) > position[stage_name]
-            ):
-                yield Diagnostic(
-                    "needs-later", f'job "{job.name}" needs "{need.text}", which is in a later stage', need.at
-                )
+                problem = f'job "{job.name}" needs "{clip(need.text)}", which is not a job of this pipeline'
+                yield Diagnostic("needs-unknown", problem, need.at)
+            elif stage_name in position and other.stage and position.get(other.stage.text, -1) > position[stage_name]:
+                problem = f'job "{job.name}" needs "{need.text}", which is in a later stage'
+                yield Diagnostic("needs-later", problem, need.at)
     in_cycles = JobOrder(pipeline).jobs_in_cycles() if may_have_cycle else ()
-    circle = [name for name in in_cycles if name not in {need.text for need in pipeline.jobs[name].needs}]
-    yield from (
-        Diagnostic("needs-cycle", f'job "{name}" needs itself through other jobs', pipeline.jobs[name].at)
-        for name in circle
-    )
+    for name in in_cycles:
+        if name not in {need.text for need in pipeline.jobs[name].needs}:
+            yield Diagnostic("needs-cycle", f'job "{name}" needs itself through other jobs', pipeline.jobs[name].at)

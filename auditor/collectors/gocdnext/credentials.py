@@ -36,33 +36,24 @@ def find_authentication(
     changes = [touch for touch in touches if touch.verb != "observe"]
     if not changes:
         return "none", ("", "")
-    tokens = {token.name for token in job.id_tokens} | {"an ID token"}
-    if any(
-        touch.credential and touch.credential not in tokens and not is_public_name(touch.credential)
-        for touch in changes
-    ):
+    tokens, used = {token.name for token in job.id_tokens} | {"an ID token"}, [touch.credential for touch in changes]
+    if any(name and name not in tokens and not is_public_name(name) for name in used):
         return "secret", ("", "")
     token_names = [token.name for token in job.id_tokens if token.honoured]
-    if token_names and (
-        any(touch.credential in tokens for touch in changes)
-        or any(name in used_tokens or _is_name_used(job, name) for name in token_names)
-    ):
+    is_named = any(name in used_tokens or _is_name_used(job, name) for name in token_names)
+    if token_names and (is_named or not tokens.isdisjoint(used)):
         return "identity", ("", "")
     if token_names:
-        return None, (
-            f"The job does not use its ID token {clip(token_names[0])}, so its credentials are unknown.",
-            "Use the ID token to authenticate.",
-        )
+        reason = f"The job does not use its ID token {clip(token_names[0])}, so its credentials are unknown."
+        return None, (reason, "Use the ID token to authenticate.")
     if job.cluster is not None:
         reason = (
             f"The files do not show whether the job accesses cluster {clip(job.cluster.text)} with a kubeconfig, a "
             "token or the identity of the agent."
         )
         return None, (reason, "Register the cluster as `in_cluster`, or add an ID token (`id_tokens`) to the job.")
-    return None, (
-        "The files do not show which credentials the job uses.",
-        "Add an ID token (`id_tokens`) to the job, or set its `cluster`.",
-    )
+    reason = "The files do not show which credentials the job uses."
+    return None, (reason, "Add an ID token (`id_tokens`) to the job, or set its `cluster`.")
 
 
 def is_secret_used(job: Job, pipeline: Pipeline, secret: str) -> bool:

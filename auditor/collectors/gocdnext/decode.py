@@ -61,13 +61,8 @@ def _parse_documents(data: bytes, file: PipelineFile) -> tuple[list[Node], Diagn
     """Return the first document, and a diagnostic if others follow, because gocdnext ignores them."""
     directive = _YAML_VERSION.match(data)
     if directive is not None and directive[1] != b"1.1":
-        file.refused.append(
-            Diagnostic(
-                "yaml-version",
-                "gocdnext supports only YAML 1.1",
-                position(data.count(b"\n", 0, directive.start(1)) + 1, 1),
-            )
-        )
+        at = position(data.count(b"\n", 0, directive.start(1)) + 1, 1)
+        file.refused.append(Diagnostic("yaml-version", "gocdnext supports only YAML 1.1", at))
     try:
         as_text(data)
     except TextError as error:
@@ -84,20 +79,14 @@ def _parse_documents(data: bytes, file: PipelineFile) -> tuple[list[Node], Diagn
         file.refused.append(Diagnostic("empty-file", "the file is empty", position(1, 1)))
         return [], None
     if isinstance(rest, TextError):
-        return first, Diagnostic(
-            "later-document",
-            "only the first YAML document is read, and the rest is not valid YAML",
-            position(rest.line, rest.column),
-        )
+        message = "only the first YAML document is read, and the rest is not valid YAML"
+        return first, Diagnostic("later-document", message, position(rest.line, rest.column))
     later = [node for node in rest if not node.is_null]
     if not later:
         return first, None
     further_documents = "a second document is" if len(later) == 1 else f"{len(later)} further documents are"
-    return first, Diagnostic(
-        "later-document",
-        f"only the first YAML document is read, and {further_documents} ignored",
-        position_of(later[0]),
-    )
+    message = f"only the first YAML document is read, and {further_documents} ignored"
+    return first, Diagnostic("later-document", message, position_of(later[0]))
 
 
 def _split_documents(data: bytes) -> tuple[list[Node], list[Node] | TextError]:

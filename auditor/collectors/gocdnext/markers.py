@@ -22,14 +22,8 @@ def record_markers(job: Job, context: JobContext, locate: Callable[[At], At]) ->
     if deploy is not None and deploy.target is not None:
         target = {name: value.text for name, value in deploy.target.items()}
         verb = "observe" if target.get("sync_mode", "").strip() == "observe" else "deploy"
-        record_touch(
-            context,
-            locate(deploy.at),
-            verb,
-            "argocd",
-            namespace=target.get("namespace", ""),
-            cluster=target.get("cluster", ""),
-        )
+        namespace, cluster = target.get("namespace", ""), target.get("cluster", "")
+        record_touch(context, locate(deploy.at), verb, "argocd", namespace=namespace, cluster=cluster)
     elif deploy is not None and not has_changes:
         record_touch(context, locate(deploy.at), "deploy", TOOL)
     elif deploy is not None or (has_changes and not all(map(_is_incidental, actions.touches))):

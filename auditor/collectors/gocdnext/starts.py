@@ -61,15 +61,10 @@ def add_starts(pipeline: Pipeline, when: Node | None, repositories: Collection[s
     branches = read_texts(when.get("branch")) if when is not None and not has_own_material else []
     branches += [material.fields["branch"] for material in git_materials if "branch" in material.fields]
     # upstream: klinux/gocdnext server/internal/configsync/implicit_material.go, up to 0.93
-    ignored += [
-        Diagnostic(
-            "branch-pattern",
-            f"`{clip(branch.text)}` matches no branch, because gocdnext does not support patterns here",
-            branch.at,
-        )
-        for branch in branches
-        if _NOT_IN_BRANCH_NAMES.search(branch.text)
-    ]
+    for branch in branches:
+        if _NOT_IN_BRANCH_NAMES.search(branch.text):
+            message = f"`{clip(branch.text)}` matches no branch, because gocdnext does not support patterns here"
+            ignored.append(Diagnostic("branch-pattern", message, branch.at))
     pipeline.starts = [start for start in map(_drop_impossible_branches, pipeline.starts) if start is not None]
     return ignored
 

@@ -164,12 +164,8 @@ def _is_for_self_hosting(chart: Path, root: Path) -> bool:
 def _is_named_for_testing(chart: Path, root: Path) -> bool:
     """Return whether the name of the chart, or of a folder that contains it, indicates an environment other than
     production."""
-    return (
-        is_production_name(
-            [*(document.text_at("name") for document in parse_file(chart / CHART_FILE)), *folder_names(chart, root)]
-        )
-        is False
-    )
+    names = [document.text_at("name") for document in parse_file(chart / CHART_FILE)]
+    return is_production_name([*names, *folder_names(chart, root)]) is False
 
 
 def folder_names(path: Path, root: Path) -> Iterator[str]:

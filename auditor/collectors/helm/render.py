@@ -195,16 +195,8 @@ def render_with_executable(request: Request, program: str) -> RenderResult:
     with tempfile.TemporaryDirectory(prefix="auditor-helm-") as name:
         folder = Path(name)
         charts.write(request.chart, folder / "chart")
-        arguments = [
-            "run",
-            program,
-            "template",
-            request.release,
-            str(folder / "chart"),
-            "--namespace",
-            request.namespace,
-        ]
-        arguments += ["--kube-version", KUBERNETES_VERSION]
+        arguments = ["run", program, "template", request.release, str(folder / "chart")]
+        arguments += ["--namespace", request.namespace, "--kube-version", KUBERNETES_VERSION]
         for number, text in enumerate(request.values):
             (folder / f"values{number}.yaml").write_text(text, encoding="utf-8")
             arguments += ["--values", str(folder / f"values{number}.yaml")]

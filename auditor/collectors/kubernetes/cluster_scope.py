@@ -73,16 +73,12 @@ def manages_cluster(manifests: Manifests) -> bool:
     A Namespace or a single Application is not enough, because it can belong to one application.
     """
     applications = [obj for obj in manifests.objects if obj.is_a(_ARGO, "Application", "ApplicationSet")]
-    targets = {release.namespace for obj in manifests.objects for release in _list_releases(obj, manifests)}
+    installed = [release for obj in manifests.objects for release in _list_releases(obj, manifests)]
     return (
-        sum(map(is_platform_namespace, targets)) >= _MIN_PLATFORM_NAMESPACES
-        or any(
-            _belongs_to_controller(obj)
-            or (obj.is_a(_FLUX, "Kustomization") and obj.namespace == "flux-system")
-            or obj.is_a(_ARGO, "AppProject")
-            or any(_GITOPS_CHART.search(release.chart) for release in _list_releases(obj, manifests))
-            for obj in manifests.objects
-        )
+        sum(map(is_platform_namespace, {release.namespace for release in installed})) >= _MIN_PLATFORM_NAMESPACES
+        or any(_GITOPS_CHART.search(release.chart) for release in installed)
+        or any(_belongs_to_controller(obj) or obj.is_a(_ARGO, "AppProject") for obj in manifests.objects)
+        or any(obj.is_a(_FLUX, "Kustomization") and obj.namespace == "flux-system" for obj in manifests.objects)
         or _deploys_other(applications)
     )
 
@@ -129,13 +125,8 @@ def unread_deployment(manifests: Manifests, context: CollectContext) -> str:
         elif obj.is_a(_ARGO, "Application", "ApplicationSet"):
             sources = (source for _, _, source in deployed_sources(obj))
             addresses = [source.text_at("repoURL") for source in sources if _deploys_folder(source)]
-        charts = [
-            release.chart
-            for release in _list_releases(obj, manifests)
-            if not release.path
-            and not controller_of_chart(release.chart)
-            and not _WITHOUT_POLICIES.search(release.chart)
-        ]
+        charts = [release.chart for release in _list_releases(obj, manifests) if not release.path]
+        charts = [chart for chart in charts if not (controller_of_chart(chart) or _WITHOUT_POLICIES.search(chart))]
         for address in (address_of(address) for address in addresses):
             is_related = address.startswith(f"{owner}/") and (has_controller or not _is_one_application(obj, address))
             if address not in audited and (not own_address or is_related or _TELLING.search(address)):

@@ -55,13 +55,8 @@ class CoverageFacts:
         supposed: bool,
         images: _Images,
     ) -> None:
-        self.cluster, self.context, self.manifests, self.views, self.coverages = (
-            cluster,
-            context,
-            manifests,
-            views,
-            coverages,
-        )
+        self.cluster, self.context, self.manifests = cluster, context, manifests
+        self.views, self.coverages = views, coverages
         self.kyverno = coverages["signature"].kyverno
         self.exemptions = coverages["signature"].exemptions
         self.patterns = list(dict.fromkeys(context.scope.production.images))
@@ -304,15 +299,9 @@ class CoverageFacts:
     def _has_no_effect(self, exemption: PossibleExemption) -> bool:
         """Return whether an exemption has no effect because nothing verifies the images that it exempts."""
         lifted = [coverage for coverage in self.coverages.values() if self._lifts(exemption, coverage, self.views)]
-        idle = [
-            view
-            for view in self.views
-            if all(self._is_unprotected(coverage, view) for coverage in lifted or self.coverages.values())
-        ]
-        return bool(idle) and (
-            len(idle) == len(self.views)
-            or any(self._lifts(exemption, coverage, idle) for coverage in self.coverages.values())
-        )
+        coverages = self.coverages.values()
+        idle = [view for view in self.views if all(self._is_unprotected(each, view) for each in lifted or coverages)]
+        return bool(idle) and (idle == self.views or any(self._lifts(exemption, each, idle) for each in coverages))
 
     def _lifts(self, exemption: PossibleExemption, coverage: Coverage, views: list[NamespaceView]) -> bool:
         """Return whether an exemption may apply to one of these rules in one of the namespaces."""

@@ -32,12 +32,7 @@ _IMAGES = {
 
 def unsupported_controller(group: str, kind: str, node: Node) -> str:
     """Return the unsupported admission controller whose policy verifies images, "" for other objects."""
-    if group == "policies.kubewarden.io" and kind in {
-        "AdmissionPolicy",
-        "ClusterAdmissionPolicy",
-        "AdmissionPolicyGroup",
-        "ClusterAdmissionPolicyGroup",
-    }:
+    if group == "policies.kubewarden.io" and re.fullmatch(r"(?:Cluster)?AdmissionPolicy(?:Group)?", kind):
         return "Kubewarden" if "verify-image" in node.raw_text_at("spec", "module") else ""
     return _NOT_JUDGED.get(group, "")
 

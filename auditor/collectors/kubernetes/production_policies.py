@@ -41,13 +41,8 @@ class ProductionPolicies:
     def __init__(
         self, cluster: str, context: CollectContext, manifests: Manifests, engines: Engines, identities: dict[int, str]
     ) -> None:
-        self.cluster, self.context, self.manifests, self.engines, self.identities = (
-            cluster,
-            context,
-            manifests,
-            engines,
-            identities,
-        )
+        self.cluster, self.context, self.manifests = cluster, context, manifests
+        self.engines, self.identities = engines, identities
         self.kyverno = engines.kyverno
         self.supposed = is_production_assumed(context, manifests)
         views = production_views(list_evaluated(context.scope, manifests), manifests)

@@ -55,12 +55,9 @@ def namespaces_in_file(data: bytes, *, kustomization: bool = False) -> set[str]:
                 if is_template(part):
                     continue
                 raise
-            names.update(
-                name
-                for document in documents
-                if kustomization or document.get("apiVersion") is not None
-                for name in namespaces_in_document(document)
-            )
+            for document in documents:
+                if kustomization or document.get("apiVersion") is not None:
+                    names.update(namespaces_in_document(document))
     return names
 
 

@@ -202,16 +202,10 @@ def _parse_owners(rest: str, column: int) -> tuple[tuple[str, ...], Note | None,
             continue
         before, hash_sign, _ = word.partition("#")
         if hash_sign and is_owner(before):
-            return (
-                (*owners, before),
-                None,
-                "GitHub does not document whether a `#` directly after an owner starts a comment",
-            )
-        return (
-            (),
-            Note(0, position, f"`{word[:60]}` is not an owner (@user, @organization/team or an email address)"),
-            "",
-        )
+            doubt = "GitHub does not document whether a `#` directly after an owner starts a comment"
+            return (*owners, before), None, doubt
+        message = f"`{word[:60]}` is not an owner (@user, @organization/team or an email address)"
+        return (), Note(0, position, message), ""
     return tuple(owners), None, ""
 
 

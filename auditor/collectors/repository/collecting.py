@@ -463,11 +463,8 @@ def _rule_file_facts(
             except Unreadable as error:
                 values[field_] = None
                 yield _unknown_owners_gap(f"rule_file.{field_}", identity, error, owned)
-        pipeline_owners = values["judged"]
         judged = (
-            None
-            if pipeline_owners is None
-            else sorted({owner for ownership in pipeline_owners for owner in ownership.owners})
+            None if values["judged"] is None else sorted({name for each in values["judged"] for name in each.owners})
         )
         yield identity, RuleFile(at=at, role=role, ownerships=values["ownerships"], judged=judged)  # type: ignore[arg-type]
 

@@ -157,11 +157,9 @@ def _exclude_folders_with(files: Iterable[str], patterns: list[Pattern]) -> list
         for path in _find_candidates(pattern, files)
         if pattern.segments[-1].matches(path.rpartition("/")[2]) and pattern.matches(path)
     } - {""}
-    return (
-        [path for path in files if excluded_folders.isdisjoint(_list_parents(path.rpartition("/")[0]))]
-        if excluded_folders
-        else files
-    )
+    if not excluded_folders:
+        return files
+    return [path for path in files if excluded_folders.isdisjoint(_list_parents(path.rpartition("/")[0]))]
 
 
 def _exclude_files(files: list[str], patterns: list[Pattern]) -> list[str]:

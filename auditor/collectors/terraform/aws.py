@@ -12,7 +12,7 @@ from auditor.collectors.terraform.instances import list_instances
 from auditor.collectors.terraform.issuers import ACCOUNTS
 from auditor.collectors.terraform.modules import Folder, Resource
 from auditor.collectors.terraform.trust import Trust
-from auditor.collectors.terraform.values import Unknown, Values, to_text
+from auditor.collectors.terraform.values import Unknown, Values, as_unknown, to_text
 from auditor.model.place import At
 from auditor.readers.text.word_lists import WordLists
 from auditor.words import clip
@@ -64,22 +64,13 @@ def _find_role_trusts(
         alternatives = [convert_conditions(statement, issuer, at) for statement in issuer_statements]
         issuer_host = find_issuer_host(issuer_statements) if isinstance(issuer, Unknown) else ""
         issuer_url = f"https://{issuer_host}" if issuer_host else _cluster_issuer(issuer)
-        name = (
-            f"@{issuer.removeprefix('https://') if isinstance(issuer, str) else '?'}"
-            if len(allowed_by_issuer) > 1
-            else ""
-        )
-        denials = [
-            convert_conditions(statement, issuer, at)
-            for statement in denied
-            if _denies_issuer(statement, issuer, values)
-        ]
+        host = issuer.removeprefix("https://") if isinstance(issuer, str) else "?"
+        name = f"@{host}" if len(allowed_by_issuer) > 1 else ""
+        denials = [convert_conditions(each, issuer, at) for each in denied if _denies_issuer(each, issuer, values)]
         unknown = next((formula for formula in (*denials, *alternatives) if isinstance(formula, Unknown)), None)
-        formulas = (
-            []
-            if any(isinstance(formula, Unknown) for formula in denials)
-            else [formula for formula in alternatives if isinstance(formula, Formula)]
-        )
+        formulas = [formula for formula in alternatives if isinstance(formula, Formula)]
+        if any(isinstance(formula, Unknown) for formula in denials):  # it may restrict each alternative
+            formulas = []
         if formulas:
             allowing = formulas[0] if len(formulas) == 1 else any_of(*formulas, at=at)
             condition = all_of(allowing, *(negate(formula) for formula in denials if isinstance(formula, Formula)))
@@ -87,15 +78,8 @@ def _find_role_trusts(
         if unknown is not None:
             yield Trust("aws", resource, issuer_url, unknown, at, f"{name}|unread" if formulas else name)
     if _allows_every_account(policy_statements):
-        yield Trust(
-            "aws",
-            resource,
-            ACCOUNTS,
-            TRUE,
-            at,
-            "|accounts" if allowed_by_issuer else "",
-            beside="A statement allows every AWS account to assume the role.",
-        )
+        reason = "A statement allows every AWS account to assume the role."
+        yield Trust("aws", resource, ACCOUNTS, TRUE, at, "|accounts" if allowed_by_issuer else "", beside=reason)
 
 
 def _find_account(statements: list[dict[str, Any]]) -> str:
@@ -146,10 +130,9 @@ def _depends_on_caller(condition: Any) -> bool:
 
 
 def _is_everyone(principal: Any) -> bool:
-    accounts = (
-        [*as_list(principal.get("AWS")), *as_list(principal.get("*"))] if isinstance(principal, dict) else [principal]
-    )
-    return "*" in accounts
+    if isinstance(principal, dict):
+        return "*" in as_list(principal.get("AWS")) or "*" in as_list(principal.get("*"))
+    return bool(principal == "*")
 
 
 def _applies_to(statement: dict[str, Any], action: str) -> bool:
@@ -194,11 +177,9 @@ def _find_issuer(principal: Any, values: Values) -> str | Unknown:
     name = arn[1] if arn is not None else to_text(principal)
     reference = _REFERENCE.fullmatch(name)
     if reference is None:
-        return (
-            "https://" + name
-            if "$" not in name and (arn is not None or "/" not in name)
-            else Unknown(f"the provider {clip(to_text(principal))} is unknown", name)
-        )
+        if "$" not in name and (arn is not None or "/" not in name):
+            return "https://" + name
+        return Unknown(f"the provider {clip(to_text(principal))} is unknown", name)
     provider = values.folder.resources.get(reference[1])
     if provider is None or provider.type != PROVIDER:
         return (
@@ -207,10 +188,4 @@ def _find_issuer(principal: Any, values: Values) -> str | Unknown:
     url = values.attribute(provider.body, "url")
     if isinstance(url, str) and "$" not in url:
         return url if url.startswith("https://") else "https://" + url
-    if "aws_eks_cluster" in to_text(url):
-        return EKS
-    return (
-        url
-        if isinstance(url, Unknown)
-        else Unknown(f"{clip(to_text(url)) or 'its URL'} is known only when Terraform runs")
-    )
+    return EKS if "aws_eks_cluster" in to_text(url) else as_unknown(url, "its URL")

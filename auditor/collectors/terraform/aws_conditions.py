@@ -37,19 +37,12 @@ def convert_conditions(statement: dict[str, Any], issuer: str | Unknown, at: At)
 
 def find_issuer_host(statements: list[dict[str, Any]]) -> str:
     """Return the issuer in the condition keys, or "" if there are several or none."""
-    keys = [
-        to_text(key).lower()
-        for statement in statements
-        for test in _values(statement.get("Condition"))
-        for key in (test if isinstance(test, dict) else ())
-    ]
+    conditions = (each for statement in statements if isinstance(each := statement.get("Condition"), dict))
+    tests = (test for condition in conditions for test in condition.values() if isinstance(test, dict))
+    keys = [to_text(key).lower() for test in tests for key in test]
     hosts = {key.rpartition(":")[0] for key in keys if not key.startswith(_REQUEST_PREFIXES)}
     single_host = hosts.pop() if len(hosts) == 1 else ""
     return "" if "$" in single_host else single_host
-
-
-def _values(mapping: Any) -> list[Any]:
-    return list(mapping.values()) if isinstance(mapping, dict) else []
 
 
 def _convert_condition(
@@ -93,11 +86,8 @@ def _is_undetermined(value: str, claim: str, operator: str) -> bool:
     """Return whether a value cannot be evaluated: nothing of a subject is known, it depends on the request, or it can
     contain a wildcard."""
     known_part = remove_placeholders(value)
-    return (
-        "${" in known_part
-        or (claim == "sub" and not known_part)
-        or (operator == "stringlike" and has_placeholder(value))
-    )
+    is_pattern = operator == "stringlike" and has_placeholder(value)
+    return "${" in known_part or (claim == "sub" and not known_part) or is_pattern
 
 
 def _read_claim(key: str, issuer: str | Unknown) -> str:

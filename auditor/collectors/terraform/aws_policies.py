@@ -32,11 +32,9 @@ def read_statements(
     if isinstance(value, Ref) and value.address.startswith(DOCUMENT + "."):
         document = folder.resources.get(value.address)
         if document is not None and document.repeated:
-            document_instances = instances_by_key(document, folder)
+            instances = instances_by_key(document, folder)
             document = (
-                document_instances.get(value.attribute, document)
-                if len(document_instances) != 1
-                else next(iter(document_instances.values()))
+                next(iter(instances.values())) if len(instances) == 1 else instances.get(value.attribute, document)
             )
         if document is None or depth > MAX_DEPTH:
             return Unknown(f"{value.address} is not defined in these files"), at
@@ -78,11 +76,10 @@ def _read_document(document: Resource, folder: Folder, values: Values, depth: in
     for name in ("source_json", "source_policy_documents", "", "override_json", "override_policy_documents"):
         parts = as_list(values.attribute(body, name)) if name else [None]
         for part in parts:
-            added = (
-                _read_own_statements(document, body, values)
-                if part is None
-                else read_statements(part, folder, values, document.at(body.line, body.column), depth + 1)[0]
-            )
+            if part is None:
+                added = _read_own_statements(document, body, values)
+            else:
+                added = read_statements(part, folder, values, document.at(body.line, body.column), depth + 1)[0]
             if isinstance(added, Unknown):
                 return added
             sids = {to_text(entry.get("Sid")) for entry in added} - {""}
@@ -120,14 +117,8 @@ def _read_own_statements(document: Resource, body: Body, values: Values) -> Stat
             return conditions
         keys = {"Sid": "sid", "Action": "actions", "NotAction": "not_actions", "Resource": "resources"}
         statement = {key: value for key, name in keys.items() if (value := values.attribute(block, name)) is not None}
-        statements.append(
-            {
-                "Effect": values.attribute(block, "effect") or "Allow",
-                "Principal": principals,
-                "Condition": conditions,
-                **statement,
-            }
-        )
+        effect = values.attribute(block, "effect") or "Allow"
+        statements.append({"Effect": effect, "Principal": principals, "Condition": conditions, **statement})
     return statements
 
 

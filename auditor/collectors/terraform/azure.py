@@ -12,13 +12,13 @@ from auditor.collectors.terraform.trust import Trust
 from auditor.collectors.terraform.values import (
     Unknown,
     Values,
+    as_unknown,
     has_placeholder,
     remove_placeholders,
     to_outline,
     to_text,
 )
 from auditor.model.place import At
-from auditor.words import clip
 
 TYPES = frozenset(
     [
@@ -43,13 +43,7 @@ def find_trusts(folder: Folder) -> Iterator[Trust]:
             issuer = values.attribute(resource.body, "issuer")
             if not isinstance(issuer, (str, Unknown)) or "${" in to_text(issuer):
                 kubernetes = any(name in to_text(issuer) for name in ("azurerm_kubernetes_cluster", "azuread_"))
-                issuer = (
-                    "https://oic.prod-aks.azure.com"
-                    if kubernetes
-                    else issuer
-                    if isinstance(issuer, Unknown)
-                    else Unknown(f"{clip(to_text(issuer)) or 'its value'} is known only when Terraform runs")
-                )
+                issuer = "https://oic.prod-aks.azure.com" if kubernetes else as_unknown(issuer, "its value")
             yield Trust("azure", resource, issuer, _read_condition(resource, values))
 
 

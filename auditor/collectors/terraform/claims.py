@@ -5,7 +5,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from auditor.collectors.terraform import github_claims
-from auditor.collectors.terraform.formulas import EXACT, Term
+from auditor.collectors.terraform.formulas import EXACT, Term, exact_term
 from auditor.collectors.terraform.issuers import GITHUB, GOCDNEXT
 from auditor.collectors.terraform.values import Unknown, has_placeholder
 from auditor.model.facts.federation import Pin
@@ -118,12 +118,12 @@ def find_undetermined_term(terms: dict[str, Term], product: str | None) -> Unkno
     claims = PRODUCTS.get(product or "", _GOCDNEXT)
     exact_properties = {claims.properties.get(term.claim) for term in terms.values() if term.how in EXACT}
     for term in terms.values():
-        for value in term.values if term.how in EXACT else term.starts:
-            if has_placeholder(value) and (
-                ("ref" in exact_properties and "project" not in exact_properties)
-                if term.how not in EXACT
-                else not _identifies_one(term.claim, value, claims)
-            ):
+        for value in filter(has_placeholder, term.values if term.how in EXACT else term.starts):
+            if term.how in EXACT:
+                has_effect = not _identifies_one(term.claim, value, claims)
+            else:
+                has_effect = "ref" in exact_properties and "project" not in exact_properties
+            if has_effect:
                 return unknown_value(term.claim, value, term.at)
     return None
 
@@ -162,14 +162,9 @@ def is_contradictory(terms: dict[str, Term], product: str | None) -> bool:
         return github_claims.is_contradictory(terms)
     for part in _contained_terms({name: term for name, term in terms.items() if name == "sub"}, claims):
         other = terms.get(part.claim)
-        if (
-            claims.properties[part.claim] != "project"
-            or other is None
-            or other.how not in EXACT
-            or any(map(has_placeholder, part.values + other.values))
-        ):
+        if claims.properties[part.claim] != "project" or other is None or other.how not in EXACT:
             continue
-        if not set(part.values) & set(other.values):
+        if set(part.values).isdisjoint(other.values) and not any(map(has_placeholder, part.values + other.values)):
             return all(_is_possible(part.claim, value, claims) for value in other.values)
     return False
 
@@ -180,16 +175,12 @@ def _contained_terms(terms: dict[str, Term], claims: Claims) -> Iterator[Term]:
         term = terms.get(name)
         if term is None:
             continue
-        is_exact = term.how in EXACT
-        matches = (
-            [pattern.fullmatch(value) for value in term.values]
-            if is_exact
-            else [claims.prefix_formats[name].match(value) for value in term.starts]
-        )
-        for claim, values in _common_groups(
-            [match.groupdict() if match is not None else {} for match in matches], claims
-        ):
-            yield Term(claim, "equals" if len(values) == 1 else "one of", values, term.at)
+        if term.how in EXACT:
+            matches = [pattern.fullmatch(value) for value in term.values]
+        else:
+            matches = [claims.prefix_formats[name].match(value) for value in term.starts]
+        for claim, values in _common_groups([match.groupdict() if match else {} for match in matches], claims):
+            yield exact_term(claim, values, term.at)
 
 
 def _common_groups(matches: list[dict[str, str | None]], claims: Claims) -> Iterator[tuple[str, tuple[str, ...]]]:
@@ -225,11 +216,9 @@ def _build_pin(term: Term, claims: Claims, product: str | None, cloud: str) -> P
 def _can_exist(claim: str, claims: Claims) -> bool:
     """Return whether tokens can contain the claim. Claims never contain a dot (an unmapped attribute) or a colon (a key
     of another host)."""
-    return claim in claims.properties or (
-        claim in claims.other_claims
-        if claims.other_claims is not None
-        else not re.search(r"[.:]", claim) and claim not in claims.corrections
-    )
+    if claims.other_claims is not None:
+        return claim in claims.properties or claim in claims.other_claims
+    return claim in claims.properties or not (re.search(r"[.:]", claim) or claim in claims.corrections)
 
 
 def _is_possible(claim: str, value: str, claims: Claims) -> bool:

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from pathlib import Path
 
-from msgspec import UNSET
+from msgspec import UNSET, structs
 
 from auditor.collectors.terraform import KINDS, Config, aws, azure, claims, gcp, issuers, modules, published_modules
 from auditor.collectors.terraform.accepted import list_accepted, list_alternatives
@@ -43,20 +43,12 @@ def collect(config: Config, context: CollectContext) -> Iterator[tuple[str, Fact
     files_by_folder, missing = modules.find_files(config.paths, context)
     for path, reason in missing:
         source = context.mention(path, status=reason).source
-        hint = (
-            "Correct `sources.terraform.paths`."
-            if reason == modules.MISSING
-            else "Make it readable for the user who runs the audit."
-        )
-        yield Gap(
-            KINDS[0],
-            context.fact_id(path),
-            f"{context.uri(path)} {reason}.",
-            "file.missing" if reason == modules.MISSING else "file.unreadable",
-            source=source,
-            hint=hint,
-            hint_type="source" if reason == modules.MISSING else "edit",
-        )
+        gap = Gap(KINDS[0], context.fact_id(path), f"{context.uri(path)} {reason}.", "file.missing", source=source)
+        if reason == modules.MISSING:
+            yield structs.replace(gap, hint="Correct `sources.terraform.paths`.", hint_type="source")
+        else:
+            hint = "Make it readable for the user who runs the audit."
+            yield structs.replace(gap, code="file.unreadable", hint=hint, hint_type="edit")
     folders: dict[Path, Folder] = {}
     incomplete: dict[Path, str] = {}
     budget = [modules.MAX_TOTAL]
@@ -138,10 +130,8 @@ def _list_entries(calls: list[ModuleCall], config: Config, incomplete: str, cont
             continue
         permissions, folder = Permissions(call.folder), f"{context.place_of(call.root).name}/{root}".removesuffix("/.")
         for trust in trusts:
-            trust.serves, trust.acts_as = (
-                find_environment(trust.resource, call.folder, call.name, root),
-                find_identity(trust.resource, call.folder),
-            )
+            trust.serves = find_environment(trust.resource, call.folder, call.name, root)
+            trust.acts_as = find_identity(trust.resource, call.folder)
             trust.role = find_role(trust, call.folder)
             trust.installation = permissions.describe(trust, folder, call.variable_files)
     shared = [
@@ -172,18 +162,14 @@ def _build_entry(
     requirements = find_requirements(condition) if isinstance(condition, Formula) else None
     open_access = [] if incomplete or not trust.beside else [Remark(message=trust.beside, at=trust.place)]
     issuer = trust.issuer if isinstance(trust.issuer, str) else None
-    product = issuers.find_product(
-        issuer, config.issuers, requirements.terms.get("sub") if requirements is not None else None
-    )
-    if requirements is not None and (
-        requirements.never or claims.is_contradictory(requirements.terms, product)
-    ):  # no token satisfies it
-        return None
-    undetermined = claims.find_undetermined_term(requirements.terms, product) if requirements is not None else None
+    terms = requirements.terms if requirements is not None else {}
+    product = issuers.find_product(issuer, config.issuers, terms.get("sub"))
+    if requirements is not None and (requirements.never or claims.is_contradictory(terms, product)):
+        return None  # no token satisfies it
     is_github = product == issuers.GITHUB
     alternatives = list_alternatives(condition) if isinstance(condition, Formula) and is_github else []
-    fixed = find_restriction(alternatives, requirements.terms.values() if requirements is not None else ())
-    if (undetermined := undetermined or fixed.doubt) is not None:
+    fixed = find_restriction(alternatives, terms.values())
+    if (undetermined := claims.find_undetermined_term(terms, product) or fixed.doubt) is not None:
         condition, requirements = undetermined, None
     is_role = trust.cloud == "aws" and not trust.beside and product not in claims.PRODUCTS
     if is_role and isinstance(condition, Formula) and is_always_true(condition):

@@ -73,6 +73,11 @@ def term(claim: str, how: str, values: tuple[str, ...], at: At, starts: tuple[st
     return Formula("term", term=Term(claim, how, values, at, starts))
 
 
+def exact_term(claim: str, values: tuple[str, ...], at: At) -> Term:
+    """Return the requirement that a claim has one of these values."""
+    return Term(claim, "equals" if len(values) == 1 else "one of", values, at)
+
+
 def wildcard_term(claim: str, values: tuple[str, ...], at: At, starts: tuple[str, ...], form: str = "{}") -> Formula:
     """Return a requirement for patterns with the wildcards `*` and `?`. Each of them is inserted into `form`."""
     globs = tuple(form.format(value.replace("[", "[[]")) for value in values)
@@ -112,13 +117,9 @@ def _compute_requirements(formula: Formula, inverse: bool, cache: dict[tuple[int
     if kind == "term":
         assert formula.term is not None
         requirement = formula.term
-        return Requirements(
-            {
-                requirement.claim: Term(requirement.claim, "pattern", requirement.values, requirement.at)
-                if inverse
-                else requirement
-            }
-        )
+        if inverse:  # it excludes values, and so pins none
+            requirement = Term(requirement.claim, "pattern", requirement.values, requirement.at)
+        return Requirements({requirement.claim: requirement})
     parts = [_find_requirements(part, inverse, cache) for part in formula.parts]
     return _combine_all(parts) if (kind == "and") != inverse else _combine_any(parts, formula.at)
 
@@ -129,23 +130,23 @@ def _combine_all(parts: list[Requirements]) -> Requirements:
         result.wider |= part.wider
         for claim, term in part.terms.items():
             earlier = result.terms.get(claim)
-            if (
-                earlier is not None
-                and term.how in EXACT
-                and earlier.how in EXACT
-                and claim not in MULTIPLE_VALUES
-                and not any(map(has_placeholder, term.values + earlier.values))
-            ):
+            if earlier is not None and _can_intersect(term, earlier):
                 values = tuple(value for value in earlier.values if value in term.values)
-                result.terms[claim] = Term(claim, "equals" if len(values) == 1 else "one of", values, earlier.at)
+                result.terms[claim] = exact_term(claim, values, earlier.at)
                 result.never = result.never or not values
-                continue
-            if earlier is None or (_STRENGTH[term.how], bool(term.starts)) > (
-                _STRENGTH[earlier.how],
-                bool(earlier.starts),
-            ):
+            elif earlier is None or _strength(term) > _strength(earlier):
                 result.terms[claim] = term
     return result
+
+
+def _can_intersect(term: Term, other: Term) -> bool:
+    """Return whether only the values that two requirements for a claim have in common satisfy both."""
+    are_exact = term.how in EXACT and other.how in EXACT
+    return are_exact and term.claim not in MULTIPLE_VALUES and not any(map(has_placeholder, term.values + other.values))
+
+
+def _strength(term: Term) -> tuple[int, bool]:
+    return _STRENGTH[term.how], bool(term.starts)
 
 
 def _combine_any(parts: list[Requirements], at: At | None) -> Requirements:
@@ -160,7 +161,7 @@ def _combine_any(parts: list[Requirements], at: At | None) -> Requirements:
             continue
         values = tuple(dict.fromkeys(value for requirement in terms for value in requirement.values))
         if all(requirement.how in EXACT for requirement in terms):
-            result.terms[claim] = Term(claim, "equals" if len(values) == 1 else "one of", values, terms[0].at)
+            result.terms[claim] = exact_term(claim, values, terms[0].at)
         else:
             weakest = min(terms, key=lambda requirement: _STRENGTH[requirement.how])
             starts = [requirement.values if requirement.how in EXACT else requirement.starts for requirement in terms]

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Iterator
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from auditor.collectors.terraform.formulas import FALSE, TRUE, Formula, all_of, find_requirements
 from auditor.collectors.terraform.google_cel import Mapping, convert_condition, parse_mapping
@@ -14,6 +14,7 @@ from auditor.collectors.terraform.values import (
     Ref,
     Unknown,
     Values,
+    as_unknown,
     has_placeholder,
     is_dynamic,
     nested_bodies,
@@ -25,7 +26,6 @@ from auditor.collectors.terraform.values import (
 from auditor.model.place import At
 from auditor.readers.text.cel import CelError, Term, parse
 from auditor.readers.text.hcl.tree import Body, Expr
-from auditor.words import clip
 
 PROVIDER = "google_iam_workload_identity_pool_provider"
 POLICY = "data.google_iam_policy"
@@ -78,32 +78,22 @@ def _read_provider(
     """Return (pool, issuer, attribute mapping, condition) of a provider."""
     pool = _identify_pool(values.attribute(resource.body, "workload_identity_pool_id"), values)
     oidc = nested_bodies(resource.body, "oidc")
-    issuer: Any = (
-        values.attribute(oidc[0], "issuer_uri")
-        if oidc
-        else Unknown("it is in a dynamic block")
-        if is_dynamic(resource.body, "oidc")
-        else ""
-    )
-    if not isinstance(issuer, (str, Unknown)):
-        issuer = Unknown(f"{clip(to_text(issuer))} is known only when Terraform runs")
-    if not oidc and not isinstance(issuer, Unknown):
+    if oidc:
+        issuer = values.attribute(oidc[0], "issuer_uri")
+        issuer = issuer if isinstance(issuer, str) else as_unknown(issuer)
+    elif is_dynamic(resource.body, "oidc"):
+        issuer = Unknown("it is in a dynamic block")
+    else:
         kinds = [kind for kind in ("aws", "saml", "x509") if nested_bodies(resource.body, kind)]
         issuer = f"https://{kinds[0]}.invalid" if kinds else Unknown("the provider specifies none")
     attributes = values.attribute(resource.body, "attribute_mapping")
-    mapping: Mapping | Unknown = (
-        parse_mapping(attributes)
-        if isinstance(attributes, dict)
-        else attributes
+    mapping = (
+        attributes
         if isinstance(attributes, Unknown)
-        else {}
+        else parse_mapping(attributes if isinstance(attributes, dict) else {})
     )
-    return (
-        pool,
-        issuer,
-        mapping,
-        FALSE if _is_disabled(resource, values) else _read_condition(resource, mapping, values),
-    )
+    condition = FALSE if _is_disabled(resource, values) else _read_condition(resource, mapping, values)
+    return pool, issuer, mapping, condition
 
 
 def _is_disabled(provider: Resource, values: Values) -> bool:
@@ -111,9 +101,7 @@ def _is_disabled(provider: Resource, values: Values) -> bool:
     pool = values.attribute(provider.body, "workload_identity_pool_id")
     pool_resource = values.folder.resources.get(pool.address) if isinstance(pool, Ref) else None
     return any(
-        values.attribute(resource.body, "disabled") is True
-        for resource in (provider, pool_resource)
-        if resource is not None
+        values.attribute(each.body, "disabled") is True for each in (provider, pool_resource) if each is not None
     )
 
 
@@ -140,11 +128,8 @@ def _identify_pool(value: Any, values: Values) -> str:
     """Return the ID of a pool, or the address of its resource. Return "" if it is unknown."""
     if isinstance(value, Ref):
         resource = values.folder.resources.get(value.address)
-        return (
-            _identify_pool(values.attribute(resource.body, "workload_identity_pool_id"), values)
-            if resource is not None
-            else ""
-        ) or value.address
+        pool = values.attribute(resource.body, "workload_identity_pool_id") if resource is not None else None
+        return _identify_pool(pool, values) or value.address
     pool_id = to_outline(value)
     return "" if "${...}" in pool_id else pool_id
 
@@ -195,11 +180,8 @@ def _read_policy_members(resource: Resource, values: Values) -> Iterator[Member]
     if argument is None:
         return
     policy_data, at = values.evaluate(argument), resource.at(argument.line, argument.column)
-    document = (
-        values.folder.resources.get(policy_data.address)
-        if isinstance(policy_data, Ref) and policy_data.address.startswith(POLICY + ".")
-        else None
-    )
+    is_document = isinstance(policy_data, Ref) and policy_data.address.startswith(POLICY + ".")
+    document = values.folder.resources.get(policy_data.address) if is_document else None
     if document is not None:
         policy = expand_dynamic_blocks(document.body, values)
         if is_dynamic(policy, "binding"):
@@ -224,11 +206,8 @@ def _find_binding_trusts(
     if _OTHER_POOL.search(principal):
         return
     pool_providers = [entry for entry in providers if match is not None and _is_same_pool(match[1], entry[1], values)]
-    if (
-        isinstance(member, Unknown)
-        and not pool_providers
-        and (match is None or has_placeholder(match[1].rpartition("/")[2]))
-    ):
+    has_unknown_pool = match is None or has_placeholder(match[1].rpartition("/")[2])
+    if isinstance(member, Unknown) and has_unknown_pool and not pool_providers:
         if _may_be_federated(binding_member, has_providers=bool(providers)):
             bound.update(provider.address for provider, *_ in providers)  # the member can belong to any pool
             yield Trust("gcp", resource, Unknown(f"the member is unknown: {member.reason}"), member, at, part, grants)
@@ -245,14 +224,9 @@ def _find_binding_trusts(
         yield Trust("gcp", resource, unknown, unknown, at, part, grants)
     differing = _find_differing_issuers(pool_providers) if match[2] == "*" else set()
     for provider, _, issuer, mapping, condition in pool_providers:
-        member_condition = _convert_member(match[2], mapping, at)
-        combined = (
-            condition
-            if isinstance(condition, Unknown)
-            else member_condition
-            if isinstance(member_condition, Unknown)
-            else all_of(condition, member_condition)
-        )
+        own = _convert_member(match[2], mapping, at)
+        unknown_parts = [each for each in (condition, own) if isinstance(each, Unknown)]
+        combined = unknown_parts[0] if unknown_parts else all_of(condition, cast("Formula", own))
         name = part + (f"@{provider.name}" if len(pool_providers) > 1 else "")
         if issuer in differing:
             yield Trust("gcp", resource, issuer, combined, at, name, grants, beside=_WHOLE_POOL, provider=provider)

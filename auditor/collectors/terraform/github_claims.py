@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from auditor.analysis.oidc_subjects import parse_subject, parse_workflow_ref, remove_ids
 from auditor.collectors.terraform.accepted import Alternatives
-from auditor.collectors.terraform.formulas import EXACT, Term
+from auditor.collectors.terraform.formulas import EXACT, Term, exact_term
 from auditor.collectors.terraform.values import Unknown, has_placeholder
 from auditor.words import clip
 
@@ -164,7 +164,4 @@ def _merge(alternatives: list[list[tuple[Term, list[_Claims]]]], group: tuple[st
             # all terms of an alternative apply, so the one with the fewest values decides
             for term, texts in sorted((item for item in candidates if item[1]), key=lambda item: len(item[1]))[:1]:
                 merged.setdefault(claim, (term, {}))[1].update(dict.fromkeys(texts))
-    return [
-        Term(claim, "equals" if len(accepted) == 1 else "one of", tuple(accepted), term.at)
-        for claim, (term, accepted) in merged.items()
-    ]
+    return [exact_term(claim, tuple(accepted), term.at) for claim, (term, accepted) in merged.items()]

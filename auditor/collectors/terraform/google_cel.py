@@ -92,42 +92,30 @@ class _Converter:
                 *(self._convert_equality(parts[0], item, node) for item in parts[1].parts), at=self.locate(node.line)
             )
         if kind == "call" and node.value == "has" and parts:
-            return all_of(
-                *(
-                    term(claim, "present", (), self.locate(node.line))
-                    for claim in dict.fromkeys(self._list_claims(parts[0]))
-                )
-            )
+            claims = dict.fromkeys(self._list_claims(parts[0]))
+            return all_of(*(term(claim, "present", (), self.locate(node.line)) for claim in claims))
         if kind == "method" and len(parts) == 2 and parts[1].kind == "literal" and isinstance(parts[1].value, str):
             return self._convert_method(node, parts[0], parts[1].value)
         mapped = self.mapping.get(_attribute_path(node))
-        return (
-            _Converter({}, lambda _: self.locate(node.line)).convert(mapped)
-            if mapped is not None
-            else self._require_claims(node)
-        )
+        if mapped is None:
+            return self._require_claims(node)
+        return _Converter({}, lambda _: self.locate(node.line)).convert(mapped)
 
     def _convert_method(self, node: Term, base: Term, constant: str) -> Formula:
         """Convert a method call with a constant text."""
         name = str(node.value)
         texts = _list_alternatives(constant) if name == "matches" else []
         if texts:
-            return any_of(
-                *(self._convert_equality(base, Term("literal", (), alternative), node) for alternative in texts),
-                at=self.locate(node.line),
-            )
+            equalities = (self._convert_equality(base, Term("literal", (), text), node) for text in texts)
+            return any_of(*equalities, at=self.locate(node.line))
         cases = self._find_cases(base)
         if has_placeholder(constant) and not (
             name == "startsWith" and cases is not None and [len(text) for _, text in cases] == [1]
         ):
             raise _UnknownTextError(constant)
         if name in _TESTS and cases is not None and all(not claim for _, text in cases for _, claim in text):
-            return any_of(
-                *(
-                    all_of(guard, TRUE if _TESTS[name]("".join(part for part, _ in text), constant) else FALSE)
-                    for guard, text in cases
-                )
-            )
+            results = ((guard, _TESTS[name]("".join(part for part, _ in text), constant)) for guard, text in cases)
+            return any_of(*(all_of(guard, TRUE if result else FALSE) for guard, result in results))
         if name in _TESTS and cases is not None and len(cases) == 1 and len(cases[0][1]) == 1:
             guard, ((claim, _),) = cases[0]
             at, starts = self.locate(node.line), (constant,) if name == "startsWith" else ()

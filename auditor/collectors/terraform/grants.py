@@ -26,14 +26,8 @@ _REFERENCE = re.compile(r"\$\{((?:data\.)?[^.{}]+\.[^.{}]+)\.?([^{}]*)\}")
 def find_identity(resource: Resource, folder: Folder) -> str:
     """Return the identity that a resource gives access to: `${ADDRESS}` of its resource, or its ID as written. Return
     "" if it is unknown."""
-    written_id = next(
-        (
-            to_outline(value)
-            for name in IDENTITY_ARGUMENTS
-            if (value := Values(folder).attribute(resource.body, name)) is not None
-        ),
-        "",
-    )
+    arguments = (Values(folder).attribute(resource.body, name) for name in IDENTITY_ARGUMENTS)
+    written_id = next((to_outline(value) for value in arguments if value is not None), "")
     reference = _REFERENCE.search(written_id)
     identity = folder.resources.get(reference[1]) if reference is not None else None
     if reference is None or identity is None:

@@ -142,11 +142,8 @@ class Values:
         elif isinstance(collection, list):
             pairs = list(enumerate(collection))
         else:
-            unknown = (
-                collection
-                if isinstance(collection, Unknown)
-                else Unknown(f"the content of {clip(to_text(collection))} is known only when Terraform runs")
-            )
+            unknown = Unknown(f"the content of {clip(to_text(collection))} is known only when Terraform runs")
+            unknown = collection if isinstance(collection, Unknown) else unknown
             names = [replace(unknown, known=f"${{{name}}}", each=()) for name in expr.value]
             pairs = [(names[0], element) for element in unknown.each or names[-1:]]
         uncertainty = None if isinstance(collection, (dict, list)) else unknown
@@ -220,11 +217,9 @@ class Values:
             return str(self.folder.path)
         if root == "local" and len(path) > 1:
             value = self.folder.locals.get(str(path[1]))
-            return (
-                Unknown(f"local.{path[1]} is not defined in these files")
-                if value is None
-                else _follow_path(self._evaluate_outside_loop(value), path[2:])
-            )
+            if value is None:
+                return Unknown(f"local.{path[1]} is not defined in these files")
+            return _follow_path(self._evaluate_outside_loop(value), path[2:])
         if root == "var" and len(path) > 1:
             return _follow_path(self._resolve_variable(str(path[1])), path[2:])
         if root == "module" and len(path) > 2:
@@ -291,11 +286,9 @@ class Values:
         values = Values(caller, self.depth + 1, self.steps)
         value = values.evaluate(argument)
         self.root_defaults |= values.root_defaults
-        return (
-            replace(value, at=call.at(argument.line, argument.column))
-            if isinstance(value, Unknown) and value.at is None
-            else value
-        )
+        if isinstance(value, Unknown) and value.at is None:
+            return replace(value, at=call.at(argument.line, argument.column))
+        return value
 
     def _call_function(self, expr: Expr) -> Any:
         name, arguments = str(expr.value), self._list_arguments(expr)
@@ -424,11 +417,9 @@ def _flatten(value: Any, depth: int = 0) -> Any:
     elements = _join_lists(
         [_flatten(item, depth + 1) if isinstance(item, (list, Unknown)) else [item] for item in inner]
     )
-    return (
-        replace(value, known="", each=tuple(elements))
-        if isinstance(value, Unknown) and isinstance(elements, list)
-        else elements
-    )
+    if isinstance(value, Unknown) and isinstance(elements, list):
+        return replace(value, known="", each=tuple(elements))
+    return elements
 
 
 def parse_json(value: str) -> Any:
@@ -449,6 +440,13 @@ def to_text(value: Any) -> str:
 def to_outline(value: Any) -> str:
     """Return the known parts of a text, with `${...}` for each unknown part."""
     return value.known or "${...}" if isinstance(value, Unknown) else to_text(value)
+
+
+def as_unknown(value: Any, name: str = "") -> Unknown:
+    """Return why a value is unknown. `name` stands for an empty value in the reason."""
+    if isinstance(value, Unknown):
+        return value
+    return Unknown(f"{clip(to_text(value)) or name} is known only when Terraform runs")
 
 
 def has_placeholder(value: str) -> bool:

@@ -56,9 +56,8 @@ def read(repository: GithubRepository) -> Iterator[Item]:
         try:
             for entry in entries.read(sources, name):
                 identity = f"{branch}/{entry.commit[:12]}"
-                if identity not in entry_by_id or _SEVERITY.index(entry.way) > _SEVERITY.index(
-                    entry_by_id[identity].way
-                ):
+                earlier = entry_by_id.get(identity)
+                if earlier is None or _SEVERITY.index(entry.way) > _SEVERITY.index(earlier.way):
                     entry_by_id[identity] = entry
         except RequestError as error:
             yield build_gap("change", branch, error)

@@ -1,7 +1,8 @@
 """Read merged pull requests with their commits, reviews and events."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import batched
 from typing import Any
 
 from auditor.collectors.github.changes.connection import PAGE_INFO, query_repository, read_pages, read_remaining_pages
@@ -100,11 +101,9 @@ class Pulls:
         """Return the pull request that was merged as this commit. GitHub also marks other pull requests as merged if
         their commits are part of it."""
         claims = self.merged.get(commit, [])
-        return (
-            claims[0]
-            if len(claims) == 1
-            else next((pull for pull in claims if pull.value["headRefOid"] in parents), None)
-        )
+        if len(claims) == 1:
+            return claims[0]
+        return next((pull for pull in claims if pull.value["headRefOid"] in parents), None)
 
 
 def read(repository: GithubRepository, period: Period) -> Pulls:
@@ -145,21 +144,14 @@ def read_pull(repository: GithubRepository, at: At, value: dict[str, Any]) -> Pu
     if not all(review and review["submittedAt"] for review in parts["reviews"]):
         return Pull(at, value, error=RequestError("GitHub returned a review of the pull request without its time."))
     if len(parts["commits"]) >= MAX_COMMITS:
-        return Pull(
-            at,
-            value,
-            error=RequestError(
-                f"GitHub lists only {MAX_COMMITS} commits of a pull request, so the authors of the others are unknown.",
-                code="change.too-many-commits",
-            ),
-        )
+        reason = f"GitHub lists only {MAX_COMMITS} commits of a pull request, so the authors of the others are unknown."
+        return Pull(at, value, error=RequestError(reason, code="change.too-many-commits"))
     return Pull(at, value, parts["reviews"], [node["commit"] for node in parts["commits"]], parts["timelineItems"])
 
 
 def add_descriptions(repository: GithubRepository, pulls: list[Pull]) -> Iterator[Pull]:
     """Yield the pull requests with their descriptions, which are too long to read for all. Raises RequestError."""
-    for start in range(0, len(pulls), PULLS_PER_QUERY):
-        batch = pulls[start : start + PULLS_PER_QUERY]
+    for batch in batched(pulls, PULLS_PER_QUERY, strict=False):
         text = " ".join(f"p{pull.number}: pullRequest(number: {pull.number}) {{ body }}" for pull in batch)
         name = f"descriptions:{','.join(str(pull.number) for pull in batch)}"
         values = query_repository(repository, name, text, needs=NEEDS)
@@ -168,13 +160,11 @@ def add_descriptions(repository: GithubRepository, pulls: list[Pull]) -> Iterato
 
 def find_base_merges(repository: GithubRepository, pulls: list[Pull]) -> set[str]:
     """Return the commits with which GitHub merged the base branch into these pull requests. Raises RequestError."""
-    commits: set[str] = set()
-    for start in range(0, len(pulls), PULLS_PER_QUERY):
-        commits |= _find_base_merges(repository, pulls[start : start + PULLS_PER_QUERY])
-    return commits
+    batches = batched(pulls, PULLS_PER_QUERY, strict=False)
+    return {commit for batch in batches for commit in _find_base_merges(repository, batch)}
 
 
-def _find_base_merges(repository: GithubRepository, pulls: list[Pull]) -> set[str]:
+def _find_base_merges(repository: GithubRepository, pulls: Sequence[Pull]) -> set[str]:
     text = " ".join(f"p{pull.number}: pullRequest(number: {pull.number}) {{ {_MERGES} }}" for pull in pulls)
     name = f"merges:{','.join(str(pull.number) for pull in pulls)}"
     try:

@@ -46,12 +46,9 @@ def describe(pool: Pool, repositories: list[ConfiguredRepository], config: Confi
     )
     if needed.exceeds(left):
         size = sum((size for quota in pool.quotas() if (size := quota.size)), Cost())
-        hours = math.ceil(
-            max(
-                (needed.requests - left.requests) / max(size.requests, 1),
-                (needed.points - left.points) / max(size.points, 1),
-            )
-        )
+        for_requests = (needed.requests - left.requests) / max(size.requests, 1)
+        for_points = (needed.points - left.points) / max(size.points, 1)
+        hours = math.ceil(max(for_requests, for_points))
         step = (
             "It waits for the resets."
             if config.max_wait_seconds >= hours * 3600

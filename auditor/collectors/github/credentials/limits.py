@@ -30,12 +30,8 @@ def delay(response: Response) -> float:
             _mentions(error, _LIMITS) or str(error.get("type")).startswith("RATE_LIMIT") for error in errors(body)
         )
     elif status in {403, 429}:
-        is_limited = (
-            status == 429
-            or "retry-after" in headers
-            or is_quota_used
-            or any(text.encode() in body.lower() for text in _LIMITS)
-        )
+        has_message = any(text.encode() in body.lower() for text in _LIMITS)
+        is_limited = status == 429 or "retry-after" in headers or is_quota_used or has_message
     else:
         is_limited = status >= 500 and "retry-after" in headers
     if not is_limited:

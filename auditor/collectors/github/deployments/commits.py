@@ -71,14 +71,9 @@ class CommitGraph:
             except RequestError as error:
                 self._errors[commit] = error
         if commit not in self._commits:
-            raise self._errors.setdefault(
-                commit,
-                RequestError(
-                    f"GitHub does not have commit {commit[:12]} anymore.",
-                    code="deployment.deleted-commit",
-                    values=(commit[:12],),
-                ),
-            )
+            reason = f"GitHub does not have commit {commit[:12]} anymore."
+            deleted = RequestError(reason, code="deployment.deleted-commit", values=(commit[:12],))
+            raise self._errors.setdefault(commit, deleted)
         return self._commits[commit]
 
     def _read_history(self, commit: str) -> None:

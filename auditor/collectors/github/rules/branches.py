@@ -210,14 +210,8 @@ def _find_reporting_checks(
             "Run the audit again after the next merge.",
             source=response.source,
         )
-    return sorted(
-        {
-            _check_name(check)
-            for checks in contexts
-            for check in checks.get("nodes") or []
-            if check.get("conclusion") != "SKIPPED"
-        }
-    )
+    results = (check for checks in contexts for check in checks.get("nodes") or [])
+    return sorted({_check_name(check) for check in results if check.get("conclusion") != "SKIPPED"})
 
 
 def _was_queued(change: dict[str, Any]) -> bool:

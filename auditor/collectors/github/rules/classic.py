@@ -298,12 +298,7 @@ def _find_bypass_actors(response: ResponseDocument) -> Iterator[BypassActor]:
         yield BypassActor("role maintain", "always", frozenset({PUSHERS}), response.at("restrictions"))
         yield from _list_actors(response, ("restrictions",), frozenset({PUSHERS}))
     if not is_enabled(response.value, "enforce_admins"):
-        yield BypassActor(
-            "role admin",
-            "always",
-            _OF_ADMINISTRATORS,
-            response.at("enforce_admins", "enabled"),
-        )
+        yield BypassActor("role admin", "always", _OF_ADMINISTRATORS, response.at("enforce_admins", "enabled"))
 
 
 def _list_actors(
@@ -315,10 +310,5 @@ def _list_actors(
         value = value.get(segment) or {}
     for actor_type, key in (("user", "login"), ("team", "slug"), ("app", "slug")):
         for number, actor in enumerate(value.get(f"{actor_type}s") or []):
-            yield BypassActor(
-                f"{actor_type} {actor['id']}",
-                "always",
-                requirements,
-                response.at(*path, f"{actor_type}s", number),
-                str(actor.get(key) or ""),
-            )
+            at, name = response.at(*path, f"{actor_type}s", number), str(actor.get(key) or "")
+            yield BypassActor(f"{actor_type} {actor['id']}", "always", requirements, at, name)

@@ -94,15 +94,8 @@ def build_rule(
     )
     additional = {(PUSHERS, identity) for page, number in locations if page.value[number].get("type") == "update"}
     team_approvals = max(_team_approvals(locations), default=0)
-    return AppliedRule(
-        join_id(branch, f"ruleset {identity}"),
-        rule,
-        frozenset(list_requirements(rule)) | additional,
-        bypasses.actors,
-        bypasses.doubt,
-        team_approvals,
-        bypasses.question,
-    )
+    name, required = join_id(branch, f"ruleset {identity}"), frozenset(list_requirements(rule)) | additional
+    return AppliedRule(name, rule, required, bypasses.actors, bypasses.doubt, team_approvals, bypasses.question)
 
 
 def list_rulesets(repository: GithubRepository, target: str, page: str = "") -> list[dict[str, Any]]:

@@ -2,6 +2,7 @@
 protection, but not accounts to which the rules do not apply."""
 
 from collections.abc import Iterator
+from typing import Any
 
 from auditor.collectors.github import moment, plans
 from auditor.collectors.github.credentials.granting import HINT_GITHUB_APP, is_fine_grained
@@ -37,14 +38,9 @@ def read(repository: GithubRepository) -> Iterator[Item]:
 def read_pages(repository: GithubRepository) -> list[ResponseDocument]:
     """Return the pages with the last month's uses of bypasses. Raises RequestError."""
     try:
+        filters: dict[str, Any] = {"rule_suite_result": "bypass", "time_period": "month"}
         return list(
-            repository.pages(
-                "/rulesets/rule-suites",
-                needs="Administration: read",
-                page="/rules/insights",
-                rule_suite_result="bypass",
-                time_period="month",
-            )
+            repository.pages("/rulesets/rule-suites", needs="Administration: read", page="/rules/insights", **filters)
         )
     except RequestError as error:
         if error.status in {403, 404} and not error.is_stopped and plans.lacks(repository, "rules"):

@@ -82,12 +82,9 @@ def migrate(step: Step) -> None:
     preamble = (step.value("init-sql") or command.variable("FLYWAY_INIT_SQL")) if step.plugin.name == "flyway" else ""
     if preamble:
         # upstream: klinux/gocdnext plugins/flyway/entrypoint.sh, up to 0.93
+        replaces, at = "`init-sql` replaces the default SQL of the plugin", step.input_location("init-sql")
         disabled = [
-            Remark(
-                message=f"`init-sql` replaces the default SQL of the plugin and {problem}.",
-                at=step.input_location("init-sql"),
-            )
-            for problem in timeouts.missing_timeouts(preamble)
+            Remark(message=f"{replaces} and {problem}.", at=at) for problem in timeouts.missing_timeouts(preamble)
         ]
     else:
         timeout_inputs = [name for name in ("lock-timeout", "statement-timeout") if step.has_input(name)]

@@ -137,16 +137,11 @@ def _why_fail_on_ignores(step: Step) -> str:
 def osv(step: Step) -> None:
     try:
         # upstream: klinux/gocdnext plugins/osv-scanner/entrypoint.sh, up to 0.93
-        no_sources_reason = (
-            ""
-            if step.is_enabled("fail-on-no-sources", "true")
-            else scan_exclusions.missed_dependencies(step.value("dir"), step.context)
-        )
-        reason = (
-            _why_fail_on_ignores(step)
-            or no_sources_reason
-            or scan_exclusions.osv(step.value("config"), {}, step.context)
-        )
+        no_sources_reason = ""
+        if not step.is_enabled("fail-on-no-sources", "true"):
+            no_sources_reason = scan_exclusions.missed_dependencies(step.value("dir"), step.context)
+        reason = _why_fail_on_ignores(step) or no_sources_reason
+        reason = reason or scan_exclusions.osv(step.value("config"), {}, step.context)
     except Unreadable as error:
         step.context.mark_unknown(("scans", "checks"), error.reason, step.at)
         return

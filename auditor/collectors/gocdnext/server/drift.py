@@ -63,11 +63,7 @@ def _material_differences(server: Definition, git: Definition) -> Iterator[Remar
     """Yield the differences between triggers with the same events and branches."""
     for kind, subject in (("cron", "schedule"), ("git", "`git` material"), ("upstream", "`upstream` material")):
         actual, expected = (
-            {
-                _material_key(material): material.at
-                for material in definition.pipeline.materials
-                if material.kind == kind
-            }
+            {_material_key(each): each.at for each in definition.pipeline.materials if each.kind == kind}
             for definition in (server, git)
         )
         if actual.keys() != expected.keys():

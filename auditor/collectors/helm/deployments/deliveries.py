@@ -53,12 +53,10 @@ class Delivery(Installation, frozen=True, kw_only=True):
         if not self.patterns or not path.is_relative_to(self.repository):
             return False
         name = path.relative_to(self.repository).as_posix()
-        return any(
-            re.fullmatch(
-                ".*".join(re.escape(part).replace(r"\*", "[^/]*") for part in pattern.split("**")) + "(?:/.*)?", name
-            )
-            for pattern in self.patterns
+        globs = (
+            ".*".join(re.escape(part).replace(r"\*", "[^/]*") for part in each.split("**")) for each in self.patterns
         )
+        return any(re.fullmatch(f"{expression}(?:/.*)?", name) for expression in globs)
 
 
 def may_declare_deliveries(data: bytes) -> bool:

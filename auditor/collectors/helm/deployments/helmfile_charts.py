@@ -41,19 +41,13 @@ def _releases(data: bytes, path: Path, root: Path, *, uninstalled: bool = False)
 
 def list_helmfile_charts(data: bytes, path: Path, root: Path) -> HelmfileListing:
     """Return the charts that a helmfile names. Raises TextError for invalid YAML."""
-    installed, others = (
-        frozenset(
-            root / release.possible_path
-            for release in _releases(data, path, root, uninstalled=uninstalled)
-            if release.possible_path
-        )
-        for uninstalled in (False, True)
-    )
+    active, inactive = (list(_releases(data, path, root, uninstalled=uninstalled)) for uninstalled in (False, True))
+    installed = frozenset(root / release.possible_path for release in active if release.possible_path)
+    others = frozenset(root / release.possible_path for release in inactive if release.possible_path)
     is_complete = helmfile.is_complete(Document("", "", data), helmfile.file_reader(path, root))
     external = frozenset(
         f"{address.rpartition('://')[2].strip('/')}/{release.chart.partition('/')[2]}".lower()
-        for uninstalled in (False, True)
-        for release in _releases(data, path, root, uninstalled=uninstalled)
+        for release in (*active, *inactive)
         if (address := release.object.node.text_at("repository"))
     )
     return HelmfileListing(

@@ -186,13 +186,10 @@ class Deliveries:
         found = ((each.id, self._revisions.find_unread(each.source, self.list_files(each))) for each in self._local)
         own = {name: revision for name, revision in found if revision is not None}
         by_id = {each.id: each for each in self._production}
-        inherited = {
-            name: own[min(above)]
-            for name in (by_id if own else ())
-            if (
-                above := own.keys() & find_reachable([name], lambda it: [up.id for up in self._list_parents(by_id[it])])
-            )
-        }
+        inherited = {}
+        for name in by_id if own else ():
+            if above := own.keys() & find_reachable([name], lambda it: [up.id for up in self._list_parents(by_id[it])]):
+                inherited[name] = own[min(above)]
         return inherited | own
 
     @cached_property

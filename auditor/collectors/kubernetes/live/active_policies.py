@@ -62,12 +62,8 @@ def problems_in_status(
         deciding = [("ready", ready)]
     for condition_type, value in deciding:
         if text_of(value).lower() == "false":
-            return [
-                Remark(
-                    message=f"{name} does not apply it, because {condition_type} is false in its status",
-                    at=obj.at(value),
-                )
-            ]
+            message = f"{name} does not apply it, because {condition_type} is false in its status"
+            return [Remark(message=message, at=obj.at(value))]
     if not deciding or any(text_of(value).lower() != "true" for _, value in deciding):
         return None
     generation = _number(obj.node.get("metadata", "generation"))
@@ -170,15 +166,9 @@ class ActivePolicies:
         """Return the state of an admission controller. It is determined once for each kind of policy."""
         if (engine, kind) not in self._engines:
             webhooks = self._asking(engine, kind)
-            engine_problems = [
-                self._unavailable_controller(engine, webhooks),
-                self._untrusted_webhook(engine, webhooks),
-            ]
-            self._engines[engine, kind] = (
-                bool(webhooks),
-                engine_problems,
-                self._missing_requests() if engine == KYVERNO else None,
-            )
+            problems = [self._unavailable_controller(engine, webhooks), self._untrusted_webhook(engine, webhooks)]
+            silence = self._missing_requests() if engine == KYVERNO else None
+            self._engines[engine, kind] = (bool(webhooks), problems, silence)
         return self._engines[engine, kind]
 
     def _unavailable_controller(self, engine: str, asking: list[Webhook]) -> Remark | ManifestGap | None:
@@ -224,12 +214,9 @@ class ActivePolicies:
     # upstream: kyverno/kyverno pkg/controllers/webhook/controller.go, since 1.13
     def _missing_requests(self) -> Remark | ManifestGap | None:
         """Return a problem if Kyverno has received no requests for too long. Older versions do not report this."""
-        unread = next(
-            (manifest_gap for manifest_gap in self._manifests.unread if NOT_IN_FORCE in (manifest_gap.hides or ())),
-            None,
-        )
-        if unread is not None:
-            return unread
+        for manifest_gap in self._manifests.unread:
+            if NOT_IN_FORCE in (manifest_gap.hides or ()):
+                return manifest_gap
         homes = {
             o.namespace
             for o in self._manifests.objects

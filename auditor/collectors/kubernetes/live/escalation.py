@@ -116,14 +116,10 @@ class PowerfulIdentities:
         """Return how a user or group gets all permissions, as a clause, "" if it does not."""
         if principal == MASTERS:
             return "can do everything in the cluster"
-        return next(
-            (
-                f"{code(grant.binding)} allows to {everything}"
-                for grant in self._roles.grants([principal])
-                if not grant.namespace and (everything := full_access(grant))
-            ),
-            "",
-        )
+        for grant in self._roles.grants([principal]):
+            if not grant.namespace and (everything := full_access(grant)):
+                return f"{code(grant.binding)} allows to {everything}"
+        return ""
 
 
 def code(kind_and_name: str) -> str:

@@ -251,16 +251,10 @@ def impersonation_headers(user: Mapping[str, Any]) -> list[tuple[str, str]]:
     Raises ValueError if kubectl rejects them.
     """
     extra = user.get("as-user-extra") or {}
-    headers = [
-        ("Impersonate-User", user.get("as")),
-        ("Impersonate-Uid", user.get("as-uid")),
-        *(("Impersonate-Group", group) for group in user.get("as-groups") or ()),
-        *(
-            (f"Impersonate-Extra-{quote(key, safe=_HEADER_NAME)}", value)
-            for key, values in extra.items()
-            for value in values
-        ),
-    ]
+    headers = [("Impersonate-User", user.get("as")), ("Impersonate-Uid", user.get("as-uid"))]
+    headers += [("Impersonate-Group", group) for group in user.get("as-groups") or ()]
+    for key, values in extra.items():
+        headers += [(f"Impersonate-Extra-{quote(key, safe=_HEADER_NAME)}", value) for value in values]
     texts = [(name, str(value)) for name, value in headers if value]
     if texts and not user.get("as"):
         raise ValueError("the kubeconfig sets groups, a UID or extra fields to impersonate, but no user (`as`)")

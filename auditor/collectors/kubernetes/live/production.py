@@ -48,15 +48,11 @@ def _describe(surveys: Sequence[Survey], context: CollectContext) -> RunningScop
     applications = [image for name in images.keys() - components - other_stages for image in images[name]]
     verified = (pattern for each in surveys for pattern in each.verified)
     publishers = Publishers(applications, (image for name in components for image in images[name]), verified, context)
-    own = {
-        name: found
-        for name, references in images.items()
-        if (
-            found := set(
-                filter(publishers.is_known if name in components else publishers.is_first_party, set(references))
-            )
-        )
-    }
+    own: dict[str, set[str]] = {}
+    for name, references in images.items():
+        is_own = publishers.is_known if name in components else publishers.is_first_party
+        if found := set(filter(is_own, set(references))):
+            own[name] = found
     further = sorted(own.keys() - listed - other_stages)
     is_declared = "production.namespaces" in scope.places
     production = sorted(listed.union(() if is_declared else further))

@@ -39,11 +39,5 @@ def select_fields(response: Any) -> Any:
 
 def _identity(namespaces: Iterable[Any]) -> str:
     """Return the ID of a cluster: the `uid` of the namespace kube-system. "" if it is missing."""
-    return next(
-        (
-            namespace["metadata"].get("uid", "")
-            for namespace in namespaces
-            if namespace["metadata"]["name"] == "kube-system"
-        ),
-        "",
-    )
+    metadata = (namespace["metadata"] for namespace in namespaces)
+    return next((each.get("uid", "") for each in metadata if each["name"] == "kube-system"), "")

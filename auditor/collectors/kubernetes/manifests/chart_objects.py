@@ -46,19 +46,13 @@ def add_rendered_objects(delivering: list[Object], manifests: Manifests, context
     for obj in (*delivering, *charts):
         is_chart = obj.kind == CHART
         for release in [Release(obj)] if is_chart else releases(obj, delivering):
-            folder = (
-                (context.root / obj.document.uri).parent.absolute()
-                if is_chart
-                else chart_folder(release, context, flux)
-            )
+            own_folder = (context.root / obj.document.uri).parent.absolute()
+            folder = own_folder if is_chart else chart_folder(release, context, flux)
             if folder is not None and folder not in rendered and len(rendered) < MAX_CHARTS:
                 rendered.add(folder)
                 values = layers.merge_values(release.layers, obj, folder)
-                objects += [
-                    inner
-                    for inner in rendered_objects(release, folder, values, Manifests(), context)
-                    if inner.kind in _KEPT
-                ]
+                output = rendered_objects(release, folder, values, Manifests(), context)
+                objects += [inner for inner in output if inner.kind in _KEPT]
     return objects
 
 

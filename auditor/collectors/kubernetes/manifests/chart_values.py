@@ -73,30 +73,17 @@ class Layers:
     def _from_holder(self, reference: Node, obj: Object) -> Node | None:
         """Return the values that Flux reads from a ConfigMap or Secret: a complete file, or a single value for
         `targetPath`."""
-        kind, name, key = (
-            reference.text_at("kind"),
-            reference.text_at("name"),
-            reference.text_at("valuesKey") or "values.yaml",
-        )
-        holder = self.holders.get((kind, name))
-        value = next(
-            (
-                v
-                for field in ("stringData", "data")
-                if holder is not None and (v := holder.node.get(field, key)) is not None
-            ),
-            None,
-        )
+        kind, name = reference.text_at("kind"), reference.text_at("name")
+        key, holder = reference.text_at("valuesKey") or "values.yaml", self.holders.get((kind, name))
+        value = (holder.node.get("stringData", key) or holder.node.get("data", key)) if holder is not None else None
         if holder is None or value is None:
             return self._from_generator(name, key, (self.context.root / obj.document.uri).parent)
         if kind == "Secret" and holder.node.get("stringData", key) is None:
             value = build_node(_decode_base64(value.text), value)
-        target = reference.text_at("targetPath")
-        values = (
-            nested_mapping(build_node({"name": target, "value": value}, value))
-            if target
-            else _single_mapping(parse_embedded(value, holder.document))
-        )
+        if target := reference.text_at("targetPath"):
+            values = nested_mapping(build_node({"name": target, "value": value}, value))
+        else:
+            values = _single_mapping(parse_embedded(value, holder.document))
         return with_source(values, holder.document.source) if values is not None else None
 
     def _from_generator(self, name: str, key: str, folder: Path) -> Node | None:

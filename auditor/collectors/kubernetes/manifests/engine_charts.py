@@ -2,7 +2,7 @@
 
 import json
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from typing import Any
 
 import msgspec
@@ -120,12 +120,7 @@ def _kyverno(release: Release, values: Node, complete: bool) -> Parts:
         "env": [{"name": "INIT_CONFIG", "value": name}],
         "args": arguments,
     }
-    yield {
-        "apiVersion": "apps/v1",
-        "kind": "Deployment",
-        "metadata": _metadata(release, "kyverno-admission-controller"),
-        "spec": {"template": {"spec": {"containers": [container]}}},
-    }
+    yield _build_deployment(release, "kyverno-admission-controller", container)
     data = dict(_settings(values.get("config"), release))
     if data and values.text_at("config", "create") != "false":
         yield {"apiVersion": "v1", "kind": "ConfigMap", "metadata": _metadata(release, name), "data": data}
@@ -140,6 +135,11 @@ def _application(chart: str) -> str:
 
 
 # upstream: kyverno/kyverno charts/kyverno/templates/config/configmap.yaml, since 1.10
+def _build_deployment(release: Release, name: str, container: Mapping[str, object]) -> dict[str, object]:
+    spec = {"template": {"spec": {"containers": [container]}}}
+    return {"apiVersion": "apps/v1", "kind": "Deployment", "metadata": _metadata(release, name), "spec": spec}
+
+
 def _settings(config: Node | None, release: Release) -> Iterator[tuple[str, Node]]:
     if config is None:
         return
@@ -148,28 +148,11 @@ def _settings(config: Node | None, release: Release) -> Iterator[tuple[str, Node
             yield key, setting
     for key in _JOINED:
         if (setting := config.get(key)) is not None and (setting.items or setting.text):
-            yield (
-                key,
-                build_node(
-                    ",".join(resource_filter.text for resource_filter in setting.children()) or setting.text, setting
-                ),
-            )
-    filters = [
-        resource_filter
-        for key in ("resourceFilters", "resourceFiltersInclude")
-        if (setting := config.get(key)) is not None
-        for resource_filter in setting.children()
-    ]
-    excluded = {resource_filter.text for resource_filter in (config.get("resourceFiltersExclude") or config).children()}
-    active = [
-        _TEMPLATE.sub(release.namespace or KYVERNO, resource_filter.text)
-        for resource_filter in filters
-        if resource_filter.text not in excluded
-    ]
-    active += [
-        f"[*/*,{namespace.text},*]"
-        for namespace in (config.get("resourceFiltersIncludeNamespaces") or config).children()
-    ]
+            yield key, build_node(",".join(item.text for item in setting.children()) or setting.text, setting)
+    filters = [item.text for key in ("resourceFilters", "resourceFiltersInclude") for item in config.children(key)]
+    excluded = {item.text for item in config.children("resourceFiltersExclude")}
+    active = [_TEMPLATE.sub(release.namespace or KYVERNO, text) for text in filters if text not in excluded]
+    active += [f"[*/*,{namespace.text},*]" for namespace in config.children("resourceFiltersIncludeNamespaces")]
     if active:
         yield "resourceFilters", build_node(" ".join(active), config.get("resourceFilters") or config)
     for key in ("webhooks", "matchConditions"):
@@ -183,12 +166,7 @@ def _policy_controller(release: Release, values: Node, complete: bool) -> Parts:
     if complete:
         image = f"ghcr.io/sigstore/{POLICY_CONTROLLER}/{POLICY_CONTROLLER}"
         container = {"name": "webhook", "image": image, "args": [f"-webhook-name={name}"]}
-        yield {
-            "apiVersion": "apps/v1",
-            "kind": "Deployment",
-            "metadata": _metadata(release, "policy-controller-webhook"),
-            "spec": {"template": {"spec": {"containers": [container]}}},
-        }
+        yield _build_deployment(release, "policy-controller-webhook", container)
         webhook = {
             "name": name,
             "failurePolicy": values.get("webhook", "failurePolicy") or "Fail",

@@ -52,13 +52,10 @@ def _objects(cluster: str, candidates: Iterable[Object], production: Production)
         scope, _ = COMPARED_KINDS.get((obj.group, obj.kind), ("", None))
         namespace = obj.name if obj.kind == "Namespace" else obj.namespace
         wide = obj.kind in CLUSTER_WIDE
-        if (
-            scope
-            and obj.name
-            and (wide or obj.namespace)  # otherwise the namespace depends on the command
-            and (scope == "anywhere" or matches_any(production.namespaces, namespace))
-            and not is_open(obj.name + obj.namespace)
-        ):
+        if not (scope and obj.name) or is_open(obj.name + obj.namespace):
+            continue
+        has_place = wide or obj.namespace  # otherwise the namespace depends on the command
+        if has_place and (scope == "anywhere" or matches_any(production.namespaces, namespace)):
             identity = f"{cluster}/{'' if wide else f'{obj.namespace}/'}{obj.kind}/{obj.name}"
             objects.setdefault(identity, []).append(obj)
     return {

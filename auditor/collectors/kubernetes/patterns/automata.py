@@ -140,16 +140,8 @@ def search[State: Hashable](
     queue: deque[tuple[State, tuple[int, ...], str]] = deque()
     seen: set[tuple[State, tuple[int, ...]]] = set()
     for state, texts in starts:
-        queue.append(
-            (
-                state,
-                tuple(
-                    tape.read(tape.start(), text) if bit else 0
-                    for (tape, bit), text in zip(written, texts, strict=True)
-                ),
-                texts[shown],
-            )
-        )
+        read = (tape.read(tape.start(), text) if bit else 0 for (tape, bit), text in zip(written, texts, strict=True))
+        queue.append((state, tuple(read), texts[shown]))
     while queue:
         state, states, text = queue.popleft()
         if (state, states) in seen:
@@ -164,12 +156,8 @@ def search[State: Hashable](
                 told_apart[move.chars] = list(representatives(move.chars, letters))
             visible = bool(move.on >> shown & 1)
             for char in told_apart[move.chars]:
-                after = tuple(
-                    [
-                        tape.step(at, char) if move.on & bit else at
-                        for (tape, bit), at in zip(written, states, strict=True)
-                    ]
-                )
+                positions = zip(written, states, strict=True)
+                after = tuple([tape.step(at, char) if move.on & bit else at for (tape, bit), at in positions])
                 if (following, after) not in seen:
                     queue.append((following, after, text + char if visible else text))
     return None

@@ -88,15 +88,9 @@ def _user_facts(
         elif paths := possible.of_account(principal):
             grant = paths[0][0]
             reason = f"{code(grant.binding)} {_UNKNOWN_RELEASE}"
+            at, cause = grant.at, "kubernetes.unknown-version"
             manifest_gaps.append(
-                ManifestGap(
-                    reason,
-                    grant.at.source,
-                    grant.at.line,
-                    _LIST_RESOURCES,
-                    code="kubernetes.unknown-version",
-                    values=(grant.binding,),
-                )
+                ManifestGap(reason, at.source, at.line, _LIST_RESOURCES, code=cause, values=(grant.binding,))
             )
     for principal, grant, manifest_gap in uncertain:
         if principal not in with_access and possible.of_grant(grant, [grant, *roles.grants([principal])]):

@@ -170,14 +170,12 @@ def _has_variable(text: str) -> bool:
 
 
 def _selector(node: Node) -> tuple[_Requirement, ...]:
-    labels = node.get("matchLabels")
-    return (
-        *(_Requirement(key, "In", frozenset({text_of(value)})) for key, value in (labels.pairs() if labels else ())),
-        *(
-            _Requirement(entry.text_at("key"), entry.text_at("operator"), _texts(entry, "values"))
-            for entry in items(node, "matchExpressions")
-        ),
-    )
+    labels = [_Requirement(key, "In", frozenset({text_of(value)})) for key, value in node.pairs("matchLabels")]
+    expressions = [
+        _Requirement(entry.text_at("key"), entry.text_at("operator"), _texts(entry, "values"))
+        for entry in items(node, "matchExpressions")
+    ]
+    return (*labels, *expressions)
 
 
 def _selects(role: _Role, other: _Role) -> bool:

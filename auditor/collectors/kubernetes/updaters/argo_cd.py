@@ -35,10 +35,8 @@ def _read_resource(obj: Object) -> Iterator[Update]:
                 next(filter(None, (node.text_at("commonUpdateSettings", key) for node in (image, reference, spec))), "")
                 for key in ("updateStrategy", "forceUpdate")
             )
-            name, is_forced = (
-                image.get("imageName"),
-                forces == "true" or image.get("manifestTargets", "kustomize") is not None,
-            )
+            name = image.get("imageName")
+            is_forced = forces == "true" or image.get("manifestTargets", "kustomize") is not None
             update = _build_update(text_of(name), obj.at(name), strategy, method, branch)
             yield replace(update, applications=pattern, selector=selector, is_forced=is_forced)
 

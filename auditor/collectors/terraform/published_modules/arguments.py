@@ -45,11 +45,5 @@ class Arguments:
             return {key: Expr("literal", at.line, at.column, value) for key, value in attributes.items()}
 
         nested = [Block(key, [], Body(at.line, at.column, values(block))) for key, block in (blocks or {}).items()]
-        return Resource(
-            kind,
-            name,
-            Body(body.line, body.column, values(attributes), nested),
-            self.call.path,
-            self.call.at,
-            module=f"module.{self.call.name}.",
-        )
+        content = Body(body.line, body.column, values(attributes), nested)
+        return Resource(kind, name, content, self.call.path, self.call.at, module=f"module.{self.call.name}.")

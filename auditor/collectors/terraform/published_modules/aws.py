@@ -35,14 +35,11 @@ def _token_role(arguments: Arguments) -> Iterator[Resource]:
     exact, patterns = "oidc_fully_qualified_subjects", "oidc_subjects_with_wildcards"
     subjects = {"StringEquals": arguments.list(exact), "StringLike": arguments.list(patterns)}
     issuers = [*arguments.list("provider_urls"), *filter(None, arguments.list("provider_url"))]
-    yield _role(
-        arguments,
-        [
-            _token_statement(issuer, _conditions(arguments, issuer, subjects, "provider_trust_policy_conditions"))
-            for issuer in issuers
-        ],
-        patterns if subjects["StringLike"] else exact,
-    )
+    statements = [
+        _token_statement(issuer, _conditions(arguments, issuer, subjects, "provider_trust_policy_conditions"))
+        for issuer in issuers
+    ]
+    yield _role(arguments, statements, patterns if subjects["StringLike"] else exact)
 
 
 # upstream: terraform-aws-modules/terraform-aws-iam modules/iam-assumable-role/main.tf, up to 5

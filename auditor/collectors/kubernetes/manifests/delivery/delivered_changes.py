@@ -309,12 +309,8 @@ class DeliveredFolders(AppliedFolders):
         if not self._of or (not is_listed and self._build.kustomization_of(root) is not None):
             return []
         if root not in self._applying:
-            above = [
-                delivery
-                for folder in find_applied_parents(root, self._of)
-                for delivery in self._of[folder]
-                if delivery.is_recursive
-            ]
+            parents = find_applied_parents(root, self._of)
+            above = [delivery for folder in parents for delivery in self._of[folder] if delivery.is_recursive]
             self._applying[root] = [*self._of.get(root, ()), *above]
         return self._applying[root]
 

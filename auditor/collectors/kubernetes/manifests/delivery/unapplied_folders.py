@@ -30,13 +30,10 @@ def find_commented_folders(data: bytes, repository: Path) -> set[Path]:
 def is_replaced(folder: Path, applied: Collection[Path]) -> bool:
     """Return whether the folders `applied` take the place of an overlay with the same files. If its path differs from
     one of theirs in only one name, it is the overlay of another cluster."""
-    return (
-        bool(applied)
-        and "clusters" not in folder.parts[-4:]
-        and not any(
-            len(other.parts) == len(folder.parts) and sum(map(ne, other.parts, folder.parts)) == 1 for other in applied
-        )
-    )
+    if not applied or "clusters" in folder.parts[-4:]:
+        return False
+    siblings = (other for other in applied if len(other.parts) == len(folder.parts))
+    return not any(sum(map(ne, other.parts, folder.parts)) == 1 for other in siblings)
 
 
 class UnappliedFolders:

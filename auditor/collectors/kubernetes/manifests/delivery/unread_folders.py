@@ -106,11 +106,8 @@ def _files(delivery: AppliedSource, selection: FileSelection | None) -> list[Pat
     """Return the files in a folder without a kustomization."""
     folder = delivery.folder
     try:
-        entries = (
-            walk(folder)
-            if (selection.may_recurse if selection else delivery.is_recursive)
-            else sorted(folder.iterdir())
-        )
+        is_recursive = selection.may_recurse if selection else delivery.is_recursive
+        entries = walk(folder) if is_recursive else sorted(folder.iterdir())
     except OSError:
         return []
     paths = [path for path in entries if isinstance(path, Path)]

@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterable, Iterator
+from functools import partial
 from pathlib import Path
 
 from msgspec import Struct
@@ -103,35 +104,16 @@ def _local_paths(
             continue
         target = join(path, item.text)
         remote = "://" in item.text or item.text.startswith(("git@", "github.com/"))
-        if not remote and not exists(target):
-            kustomization.changes.append(
-                Change(
-                    f"the kustomization lists {item.text}, which does not exist",
-                    item.line,
-                    names=(item.text,),
-                    adds_objects=True,
-                    lists_missing_path=True,
-                )
-            )
-        elif remote:
-            kustomization.changes.append(
-                Change(
-                    f"the kustomization fetches {item.text}",
-                    item.line,
-                    names=(item.text,),
-                    adds_objects=True,
-                    unrelated=not is_related and _is_unrelated(item.text, path, context),
-                )
-            )
+        unknown = partial(Change, line=item.line, names=(item.text,), adds_objects=True)
+        if remote:
+            unrelated = not is_related and _is_unrelated(item.text, path, context)
+            kustomization.changes.append(unknown(f"the kustomization fetches {item.text}", unrelated=unrelated))
+        elif not exists(target):
+            reason = f"the kustomization lists {item.text}, which does not exist"
+            kustomization.changes.append(unknown(reason, lists_missing_path=True))
         elif not is_inside(target, context.root):
-            kustomization.changes.append(
-                Change(
-                    f"the kustomization lists {item.text}, which is outside the folder of auditor.yaml",
-                    item.line,
-                    names=(item.text,),
-                    adds_objects=True,
-                )
-            )
+            reason = f"the kustomization lists {item.text}, which is outside the folder of auditor.yaml"
+            kustomization.changes.append(unknown(reason))
         else:
             yield target
 
