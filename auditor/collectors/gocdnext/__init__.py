@@ -6,7 +6,7 @@ a `Pipeline` and lists what gocdnext rejects or ignores. `project` adds the chec
 `expressions` and `plugins` resolve the order of jobs, references and plugin references.
 
 Analysis: `jobs` determines the effects of each job, in the order in which jobs pass data. `plugin_steps` covers
-plugins, `auditor/analysis/steps` scripts, and `markers` the keys `deploy`, `environment` and `cluster`.
+plugins, and `auditor/analysis/steps` scripts.
 
 `version` selects the behavior: `0.93` is what gocdnext 0.93 does, and `documented` is what its documentation
 describes. `0.131` is `0.93` with the changes in the changelog. It also stands for later versions, so syntax that is

@@ -1,12 +1,12 @@
 """Collect the facts of the pipelines in each configured folder."""
 
 from collections import Counter
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from pathlib import Path
 
-from msgspec import UNSET
-from msgspec.structs import replace
+from msgspec import UNSET, UnsetType
+from msgspec.structs import asdict, replace
 
 from auditor.analysis.production.decision import decide
 from auditor.analysis.production.signs import JobSigns
@@ -16,7 +16,6 @@ from auditor.analysis.steps.files.workspace import Workspace
 from auditor.analysis.tools.declared import list_assumptions
 from auditor.collectors import list_missing_path_gaps
 from auditor.collectors.gocdnext import FILE_KINDS, Config, Version, files
-from auditor.collectors.gocdnext.audit_runs import list_audit_runs
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.files import PipelineFiles
 from auditor.collectors.gocdnext.gates import gate_facts
@@ -34,6 +33,7 @@ from auditor.model.ids import join_id
 from auditor.model.question import Topic
 from auditor.model.record import Remark, RemarkCause
 from auditor.readers.text import globs
+from auditor.readers.text.cron import count_longest_pause
 from auditor.readers.text.document import Document
 from auditor.readers.text.located import Diagnostic, sort_and_limit
 from auditor.words import list_cited, sentence
@@ -298,3 +298,21 @@ def _trusted_projects(pipeline_files: PipelineFiles, context: CollectContext) ->
             if plugin is not None and plugin.name == "check-pipeline-run":
                 used_names.add(plugin.value("project").strip().lower())
     return frozenset(used_names & likely_names)
+
+
+def list_audit_runs(pipeline: Pipeline, jobs: Mapping[str, JobSigns]) -> Iterator[AuditRun]:
+    """Yield a run for each event and each command that runs `auditor`."""
+    for job in jobs.values():
+        for step in job.context.actions.audits:
+            for cause in dict.fromkeys(start.cause for start in pipeline.starts):
+                is_filtered = all(start.paths for start in pipeline.starts if start.cause == cause)
+                why = step.why or ("the filter `paths` can skip the pipeline" if is_filtered else "")
+                fields = asdict(replace(step, blocks=not why, why=why))
+                pause = _count_pause(pipeline) if cause == "schedule" else UNSET
+                yield AuditRun(**fields, job=job.identity, name=pipeline.name, event=cause, every_days=pause)
+
+
+def _count_pause(pipeline: Pipeline) -> int | UnsetType:
+    """Return the days between scheduled runs. gocdnext also accepts forms such as `@daily`, which are not read."""
+    crons = [material.value("expression") for material in pipeline.materials if material.kind == "cron"]
+    return count_longest_pause(crons) if crons and all(len(each.split()) == 5 for each in crons) else UNSET

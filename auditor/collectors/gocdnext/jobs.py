@@ -12,6 +12,7 @@ from auditor.analysis.production.unread_steps import find_unread_steps
 from auditor.analysis.steps import across_jobs
 from auditor.analysis.steps.context import Actions, Clues, JobContext
 from auditor.analysis.steps.effects.attesting import note_cosign_image
+from auditor.analysis.steps.effects.deployments import record_touch
 from auditor.analysis.steps.effects.unknown_effects import may_deploy
 from auditor.analysis.steps.images.implied_images import add_pushed_images
 from auditor.analysis.steps.images.remaining_images import add_remaining_images
@@ -20,17 +21,17 @@ from auditor.analysis.steps.inputs.downloads import finish_downloads
 from auditor.analysis.steps.job_fields import action_fields, job_gap, list_unread, remove_duplicates, without_requests
 from auditor.analysis.steps.scripts.scripts import note_missing_outputs, run_script
 from auditor.analysis.vocabulary.purposes import names_deployment, names_free_text
+from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collectors.gocdnext import plugin_steps
 from auditor.collectors.gocdnext.context import PipelineContext, job_context, script_constants
 from auditor.collectors.gocdnext.credentials import find_authentication, is_secret_used, record_leaked_inputs
 from auditor.collectors.gocdnext.graph import sort_by_needs
 from auditor.collectors.gocdnext.job_inputs import list_job_inputs
-from auditor.collectors.gocdnext.markers import TOOL, record_markers
 from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, text_of
 from auditor.collectors.gocdnext.plugins import NOTIFICATION_STAGE, notification_jobs
 from auditor.collectors.gocdnext.value_inputs import record_value_inputs
 from auditor.model.facts import pipelines as facts
-from auditor.model.facts.actions import IdentityToken, JobImage, Secret
+from auditor.model.facts.actions import IdentityToken, JobImage, Secret, Touch
 from auditor.model.gap import Gap
 from auditor.model.place import At
 from auditor.model.record import Fact
@@ -38,6 +39,7 @@ from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
 
 MAX_MATRIX_CELLS = 32
+TOOL = "gocdnext"
 
 
 def analyze_jobs(pipeline_context: PipelineContext) -> dict[str, JobSigns]:
@@ -106,7 +108,7 @@ def _analyze_job(job: Job, context: JobContext, pipeline_context: PipelineContex
         programs = _analyze_steps(job, context, pipeline_context)
         record_value_inputs(job, context, pipeline_context, programs)
     if not job.is_gate:
-        record_markers(job, context, pipeline_context.locate)
+        _record_markers(job, context, pipeline_context.locate)
     signs, actions = _describe_job(job, context, pipeline_context, deploying), context.actions
     if not actions.unreadable_reason and not any(touch.tool == TOOL for touch in actions.touches):
         question = record_unread_steps(find_unread_steps(signs, pipeline_context.scope), signs)
@@ -252,3 +254,35 @@ def _build_image(text: Text, role: str, pipeline_context: PipelineContext) -> Jo
     return JobImage(
         reference=text.text, name=name, tag=tag, digest=digest, role=role, at=pipeline_context.locate(text.at)
     )
+
+
+def _record_markers(job: Job, context: JobContext, locate: Callable[[At], At]) -> None:
+    """Record the deployment that the keys of the job declare, unless a command of the job already has an effect."""
+    actions = context.actions
+    if not job.is_executable:
+        return
+    has_changes = any(effect.verb != "observe" for effect in actions.touches)
+    deploy = job.deploy
+    if deploy is not None and deploy.target is not None:
+        target = {name: value.text for name, value in deploy.target.items()}
+        verb = "observe" if target.get("sync_mode", "").strip() == "observe" else "deploy"
+        namespace, cluster = target.get("namespace", ""), target.get("cluster", "")
+        record_touch(context, locate(deploy.at), verb, "argocd", namespace=namespace, cluster=cluster)
+    elif deploy is not None and not has_changes:
+        record_touch(context, locate(deploy.at), "deploy", TOOL)
+    elif deploy is not None or (has_changes and not all(map(_is_incidental, actions.touches))):
+        return
+    elif job.environment is not None and job.environment.text.strip():
+        only_observes = bool(actions.touches) and not actions.unknown_effects
+        secrets = [name for name in context.production_credentials() if name in context.secrets]
+        verb, credentials = "observe" if only_observes else "change", secrets if actions.unknown_effects else []
+        record_touch(context, locate(job.environment.at), verb, TOOL, credentials=credentials)
+    elif job.cluster is not None and actions.unknown_effects:
+        record_touch(context, locate(job.cluster.at), "change", TOOL)
+
+
+def _is_incidental(touch: Touch) -> bool:
+    """Return whether an effect only reads, or commits to another environment in the job's own repository. Such an
+    effect does not explain why the job has credentials."""
+    is_own_commit = any(not commit.repository for commit in touch.commits)
+    return touch.verb == "observe" or (is_own_commit and names_other_environment(touch.environment))

@@ -7,14 +7,15 @@ from functools import partial
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
-from auditor.analysis.kubernetes.objects import Manifests, doubt_gap
-from auditor.collectors.kubernetes import gatekeeper
+from auditor.analysis.kubernetes.objects import Manifests, Object, doubt_gap
+from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission import applied
 from auditor.collectors.kubernetes.admission.deployments import Deployments
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, exemptions_with_doubt
-from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, Applicability
+from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, YES, Applicability
 from auditor.collectors.kubernetes.admission.facts import doubt_sentence
-from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT, OPERATIONS
+from auditor.collectors.kubernetes.admission.match_constraints import validating_rule
+from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT, OPERATIONS, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.builtin.kinds import VALIDATING_ADMISSION_POLICY
@@ -41,6 +42,7 @@ SORT = DEPLOYMENT
 """The kind of object that must be rejected."""
 _ONLY_REFUSALS = frozenset({"workload_refusal"})
 """What a policy hides that can only reject objects, if a change to it is unknown."""
+_GATEKEEPER = "constraints.gatekeeper.sh"
 
 
 class _Result(Struct, frozen=True):
@@ -141,8 +143,8 @@ def _rules(manifests: Manifests, kyverno: Kyverno, identities: dict[int, str]) -
         rules: list[AdmissionRule] = []
         if policy_kind in readers:
             rules = list(readers[policy_kind](obj, identity))
-        elif obj.group == gatekeeper.GROUP:
-            constraint = gatekeeper.constraint_rule(obj, identity, SORT)
+        elif obj.group == _GATEKEEPER:
+            constraint = _constraint_rule(obj, identity, SORT)
             rules = [constraint] if constraint is not None else []
         for rule in rules:
             rule.doubts.extend(applied.reasons_for_absence(obj, identity))
@@ -232,3 +234,16 @@ def _active_exemption(
         if extent.high >= SOMETIMES:
             maybe = exemption
     return False, maybe is not None, maybe
+
+
+def _constraint_rule(obj: Object, identity: str, gvk: GroupVersionKind) -> AdmissionRule | None:
+    """Return a constraint of Gatekeeper as a rule. Its template is not evaluated, so it may reject anything that it
+    matches. None if it rejects nothing, or no objects of the kind."""
+    if obj.node.text_at("spec", "enforcementAction") not in {"", "deny", "scoped"}:
+        return None
+    kinds = {kind for entry in items(obj.node, "spec", "match", "kinds") for kind in entry.texts_at("kinds")}
+    if kinds and not kinds & {gvk.kind, "*"}:
+        return None
+    doubt = f"{obj.kind} `{obj.name}` may reject {gvk.kind}s, but constraints of Gatekeeper are not evaluated"
+    rule = validating_rule(obj, identity, gvk, applies=[], denies=[])
+    return replace(rule, applies_to=lambda _view, _operation: YES, doubts=[doubt])

@@ -6,8 +6,9 @@ from typing import Literal, NamedTuple
 
 from msgspec import UNSET
 
+from auditor.collectors.github.changes.activity import Activity
 from auditor.collectors.github.changes.pulls import Pull
-from auditor.collectors.github.register import identities
+from auditor.collectors.github.changes.writers import actor_login
 from auditor.collectors.github.register.checks import Checks, Tested
 from auditor.collectors.github.register.commits import Commits
 from auditor.collectors.github.register.population import Change, Population, SourceName
@@ -72,8 +73,8 @@ def read_months(repository: GithubRepository, parts: list[Part], commits: Commit
         log = population.log.snapshot()
         yield Reading(
             repository=repository.name,
-            renamed_branches=identities.find_renamed_branches(repository, branch, log) or UNSET,
-            account_ids=identities.find_account_ids(changes, log) or UNSET,
+            renamed_branches=_find_renamed_branches(repository, branch, log) or UNSET,
+            account_ids=_find_account_ids(changes, log) or UNSET,
             read_at=now,
             spans=[span],
             coverage=coverage,
@@ -210,7 +211,33 @@ def _build_record(
         approvals=None if isinstance(approvals, Unread) else approvals,
         late_reviews=reviews.list_late_reviews(number, "APPROVED") if number else [],
         late_comments=(number and reviews.list_late_reviews(number, "COMMENTED")) or UNSET,
-        deleted_reviewers=(change.pull and identities.list_deleted_reviewers(change.pull)) or UNSET,
+        deleted_reviewers=(change.pull and _list_deleted_reviewers(change.pull)) or UNSET,
         checks=None if isinstance(checks, Unread) else checks,
         unread={name: value for name, value in fields.items() if isinstance(value, Unread)},
     )
+
+
+def _find_account_ids(changes: list[Change], log: Activity) -> dict[str, int]:
+    """Return the IDs of the accounts that opened, reviewed, merged or pushed these changes, by login."""
+    actors = {change.actor for change in changes}
+    ids = {update.actor: update.actor_id for update in log.updates if update.actor in actors}
+    for pull in filter(None, (change.pull for change in changes)):
+        reviews = [*pull.reviews, *((pull.value.get("commented") or {}).get("nodes") or ())]
+        accounts = [pull.value["author"], pull.value["mergedBy"], *(review["author"] for review in reviews if review)]
+        ids |= {actor_login(each): each["databaseId"] for each in accounts if each and each.get("databaseId")}
+    return {login: int(identity) for login, identity in sorted(ids.items()) if identity}
+
+
+def _list_deleted_reviewers(pull: Pull) -> list[str]:
+    """Return the times of the reviews before the merge whose accounts were deleted."""
+    return sorted(
+        review["submittedAt"]
+        for review in pull.reviews
+        if not review["author"] and review["submittedAt"] <= pull.merged_at
+    )
+
+
+def _find_renamed_branches(repository: GithubRepository, branch: str, log: Activity) -> dict[str, str]:
+    """Return the former names of a production branch, each with its current name."""
+    names = {update.branch for update in log.updates_of(branch)}
+    return dict.fromkeys(sorted(names.difference(repository.production_branches)), branch)

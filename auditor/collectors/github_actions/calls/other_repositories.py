@@ -4,25 +4,38 @@ A checkout provides the version after `@`, or its work tree for the current bran
 counts as every version, which the report lists as an assumption. Files from GitHub are cached by commit.
 """
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
+from contextlib import closing
 from functools import partial
+from typing import TYPE_CHECKING
+from urllib.parse import quote
+
+from auditor.analysis.steps.files.workspace import Workspace
+from auditor.collectors.github_actions.parsing.workflow import DEFAULT_REF
+from auditor.evidence.context import CollectContext, HostedFile, RepositoryRoot
+from auditor.readers.text.document import Document
+from auditor.readers.text.files import Unreadable
+from auditor.words import clip
+
+if TYPE_CHECKING:
+    from auditor.readers.git.commits import Files
+from collections.abc import Mapping
 from typing import Any
 
 from msgspec.structs import replace
 
 from auditor.analysis.steps.files.workspace import join_path, parse_script
 from auditor.collectors.github_actions import PIPELINES
-from auditor.collectors.github_actions.calls.checkouts import ReadFile, has_history, open_checkout
 from auditor.collectors.github_actions.parsing import lockfile
 from auditor.collectors.github_actions.parsing.actions import FILES, decode_action
 from auditor.collectors.github_actions.parsing.decode import decode
 from auditor.collectors.github_actions.parsing.oversized import MAX_BYTES
-from auditor.collectors.github_actions.parsing.workflow import DEFAULT_REF, Action, Revision, Workflow
-from auditor.evidence.context import CollectContext
+from auditor.collectors.github_actions.parsing.workflow import Action, Revision, Workflow
 from auditor.model.evidence import Assumed
 from auditor.readers.shell.state import Script
-from auditor.readers.text.document import Document
-from auditor.readers.text.files import Unreadable
+
+type ReadFile = Callable[[str], Document | None]
+"""Returns a file by its path in the repository, None if it does not exist. Raises Unreadable."""
 
 
 class OtherRepositories:
@@ -120,7 +133,7 @@ class OtherRepositories:
         checkout = context.find_checkout(revision.repository)
         if checkout is not None:
             try:
-                files = open_checkout(checkout, revision.ref, context)
+                files = _open_checkout(checkout, revision.ref, context)
             except Unreadable:
                 if context.file_server is None:
                     raise
@@ -154,3 +167,54 @@ class OtherRepositories:
         assert context.file_server is not None
         file = context.file_server.read(revision.repository, revision.ref, path, context)
         return context.hosted_document(file) if file is not None else None
+
+
+def has_history(checkout: RepositoryRoot) -> bool:
+    """Return whether a folder is the root of a Git repository. Otherwise, it contains only one version."""
+    return (checkout.root / ".git").exists()
+
+
+def _open_checkout(checkout: RepositoryRoot, ref: str, context: CollectContext) -> ReadFile:
+    """Return the files of a branch, tag or commit. Those of the current branch come from the work tree, as in the rest of
+    the audit. Raises Unreadable if the clone does not contain the reference."""
+    from auditor.readers.git.commits import Commits
+
+    work_tree = Workspace((checkout.root,), context).document
+    if not has_history(checkout):
+        return work_tree
+    ref = checkout.default_branch or ref if ref == DEFAULT_REF else ref
+    with closing(Commits(checkout.root)) as commits:
+        commit = commits.resolve(f"refs/tags/{ref}")  # GitHub prefers a tag to a branch with the same name
+        if not commit and commits.current_branch() == ref:
+            return work_tree
+        commit = commit or commits.resolve(f"refs/remotes/origin/{ref}") or commits.resolve(ref)
+        if not commit:
+            folder = context.uri(checkout.root)
+            raise Unreadable(
+                f"the clone in `{folder}` does not contain `{clip(ref)}`",
+                f"Run `git fetch --tags origin` in `{folder}`.",
+            )
+        return partial(_read_file, checkout, commit, commits.files(commit), work_tree, context)
+
+
+def _read_file(
+    checkout: RepositoryRoot, commit: str, files: Files, work_tree: ReadFile, context: CollectContext, path: str
+) -> Document | None:
+    """Return a file of a commit. If the work tree contains the same text, findings point to that file."""
+    from auditor.readers.git.commits import FILE, Commits
+
+    entry = files.get(path)
+    if entry is None:
+        return None
+    if entry.kind != FILE:
+        raise Unreadable(f"{path} is a symbolic link or a submodule")
+    with closing(Commits(checkout.root)) as commits:
+        data = commits.content(entry.id)
+    try:
+        current = work_tree(path)
+    except Unreadable:
+        current = None
+    if current is not None and current.data == data:
+        return current
+    page = f"https://{checkout.remote}/blob/{commit}/{quote(path)}" if checkout.remote else ""
+    return context.hosted_document(HostedFile(checkout.name, commit, path, data, page))

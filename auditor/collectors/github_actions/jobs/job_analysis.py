@@ -13,7 +13,7 @@ Terms:
 """
 
 import re
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 
 from msgspec.structs import replace
@@ -55,7 +55,6 @@ from auditor.collectors.github_actions.jobs.leg_effects import LegEffects, resto
 from auditor.collectors.github_actions.jobs.legs import (
     EnvironmentLegs,
 )
-from auditor.collectors.github_actions.jobs.matrix_builds import add_matrix
 from auditor.collectors.github_actions.jobs.possible_releases import note_possible_tags, note_unexplained_login
 from auditor.collectors.github_actions.jobs.runners import list_runners, runs_on_windows
 from auditor.collectors.github_actions.jobs.selected_stages import note_selected_stage
@@ -70,10 +69,13 @@ from auditor.collectors.github_actions.values.conditions import list_side_pushes
 from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.collectors.github_actions.values.references import TAG_VARIABLES, reference_finder
 from auditor.collectors.github_actions.values.step_values import StepValues
-from auditor.model.facts.actions import Secret
+from auditor.model.facts.actions import Build, BuildMatrix, Secret
 
 _STANDARD_RUNNER = re.compile(r"(?:macos|ubuntu|windows)-(?:latest|slim|\d[\d.]*)(?:-\w+)?")
 """The label of a machine that GitHub creates for one job."""
+_NAME = re.compile(r"[\w.-]+")
+"""A value that can be part of the name of an artifact."""
+_REFERENCE = re.compile(r"\$\{\{\s*(matrix\.[\w.-]+)\s*\}\}")
 
 
 def analyze_job(
@@ -107,7 +109,7 @@ def analyze_job(
     actions = context.actions
     actions.run_checks += list_run_checks(node, pipeline.graph)
     remove_duplicates(actions)
-    actions.builds = add_matrix(actions.builds, lookup)
+    actions.builds = _add_matrix(actions.builds, lookup)
     return AnalyzedJob(
         id=f"{identity}/{node.id}",
         node=node,
@@ -284,3 +286,30 @@ def _note_possible_effects(job: AnalyzedJob) -> None:
     note_possible_tags(job.signs, job.node)
     if has_registry_login:
         note_unexplained_login(job.signs, job.node)
+
+
+def _add_matrix(builds: Sequence[Build], lookup: Lookup) -> list[Build]:
+    """Return the builds of a job, with `matrix` if it runs for several jobs of its own matrix."""
+    if not builds or lookup.node.job.matrix is None or len(legs := lookup.list_legs()) == 1:
+        return list(builds)
+    columns = {key: [leg[key].text for leg in legs if key in leg] for key in (legs[0] if legs else ())}
+    keys = {
+        f"matrix.{key}": values
+        for key, values in columns.items()
+        if len(set(values)) == len(legs) and all(map(_NAME.fullmatch, values))
+    }
+    found = []
+    for build in builds:
+        images = {each.image for each in builds if each.at == build.at}
+        key = next(iter(keys or _REFERENCE.findall(build.image)), "")
+        image = build.image if len(images) == 1 else next(_list_templates(build.image, images, keys), "")
+        found.append(replace(build, matrix=BuildMatrix(key=key, image=image)))
+    return found
+
+
+def _list_templates(image: str, images: set[str], keys: dict[str, list[str]]) -> Iterator[str]:
+    """Yield the names with a key of the matrix that stand for all `images`."""
+    for key, values in keys.items():
+        for start, _, end in map(image.rpartition, values):
+            if images <= {f"{start}{value}{end}" for value in values}:
+                yield f"{start}${{{{ {key} }}}}{end}"

@@ -2,7 +2,10 @@
 
 import re
 from collections.abc import Iterable, Mapping
+from itertools import pairwise
 from pathlib import PurePosixPath
+
+from msgspec.structs import replace
 
 from auditor.analysis.production.signs import JobSigns
 from auditor.analysis.steps.context import Clues, Invocation, JobContext, Login, remove_marks
@@ -10,8 +13,14 @@ from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS, list_settings
 from auditor.analysis.tools.suggestions import TARGET_INPUTS
 from auditor.analysis.vocabulary.purposes import names_cleanup, names_deployment, names_free_text, remove_sentences
 from auditor.analysis.vocabulary.secrets import is_for_hosting
-from auditor.analysis.vocabulary.stages import names_production, names_stage
-from auditor.collectors.github_actions.calls.call_stages import is_called_for_other_stage
+from auditor.analysis.vocabulary.stages import (
+    ENVIRONMENT_PARENTS,
+    ends_with_other_environment,
+    may_be_product_name,
+    names_production,
+    names_stage,
+    resembles_production,
+)
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.credentials.job_secrets import find_all_secrets, list_git_tokens
 from auditor.collectors.github_actions.credentials.permissions import permissions_of
@@ -43,6 +52,14 @@ _PREFIXED_VERSION = re.compile(r"([a-z]+)[-_/]v?(?:[\d.*+]|\[0-9\])+")
 _COMPARED_INPUT = re.compile(r"\binputs\.[\w-]+ *== *'([\w-]+)'")
 _WHOLE_VALUE = re.compile(r"\$\{\{ *(?:github\.event\.)?inputs\.[\w-]+ *(?:\|\|[^{}]*)?\}\}")
 _PAYLOAD_VALUE = re.compile(r"\$\{\{ *(?:[\w.-]+ *\|\| *)*github\.event\.client_payload\.[\w.-]+ *(?:\|\|[^{}]*)?\}\}")
+_SOURCE = re.compile(
+    r"(?i)(?<![a-z])(?:artifacts?|base|build|cache|docker\w*|e2e|ecr|from|images?|origin|registry|source|src|tags?|tests?)"
+    r"(?![a-z])"
+)
+"""Words in the name of an input that describes what is deployed, and not where. Production can promote from staging."""
+_PLACE = re.compile(r"(?i)(?:^|[_-])(?:account|cluster|namespace|overlay|stack|workspace)(?:[_-]?name)?$")
+_PATH = re.compile(r"[\w.-]+(?:/[\w.-]*)+")
+_REF = re.compile(r"(?i)branch|(?<![a-z])ref(?![a-z])")
 
 
 def describe_job(lookup: Lookup, pipeline: Pipeline, context: JobContext) -> JobSigns:
@@ -223,3 +240,28 @@ def available_secrets(step: Step, lookup: Lookup) -> set[str]:
     texts = [text.text for layer in lookup.env for text in layer.values()]
     texts += [text.text for text in step.inputs.values()] + ([step.run.text] if step.run is not None else [])
     return {name for text in texts for name in find_secrets(text, lookup)}
+
+
+def is_called_for_other_stage(nodes: Iterable[JobNode], lookup: Lookup) -> bool:
+    """Return whether an input of a call names another stage, and none names production. `nodes`: a job and its callers."""
+    inputs = [
+        (name, replace(lookup, node=node, call=None)(("inputs", name.lower())).texts or ())
+        for node in nodes
+        if node.caller is not None
+        for name in node.caller.job.inputs
+        if not _SOURCE.search(name)
+    ]
+    is_other = any(values and all(_names_other_stage(name, value) for value in values) for name, values in inputs)
+    return is_other and not any(resembles_production(value) for _, values in inputs for value in values)
+
+
+def _names_other_stage(name: str, value: str) -> bool:
+    """Return whether an input selects another stage, as `account: dev` and `path: env/dev/shop` do."""
+    if not _PATH.fullmatch(value):
+        return bool(_PLACE.search(name)) and ends_with_other_environment(value) and not may_be_product_name(value)
+    parts = pairwise(["", *value.removesuffix(".tfvars").split("/")])
+    return any(
+        parent in ENVIRONMENT_PARENTS or not (_REF.search(name) or "test" in part or may_be_product_name(part))
+        for parent, part in parts
+        if part.isalnum() and ends_with_other_environment(part)
+    )

@@ -33,11 +33,12 @@ from auditor.analysis.steps.images.third_party_images import mark_third_party
 from auditor.analysis.vocabulary.secrets import names_messages, only_reports
 from auditor.collectors.github_actions.events.pipelines import Pipeline
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob
-from auditor.collectors.github_actions.jobs.cancellation import mark_cancelled_waiting
 from auditor.collectors.github_actions.jobs.earlier_jobs import EarlierJobs
+from auditor.collectors.github_actions.parsing.workflow import Concurrency
+from auditor.collectors.github_actions.values.lookup import Lookup
 from auditor.collectors.github_actions.values.step_values import selects_git_tag
 from auditor.model.configuration import Scope
-from auditor.model.facts.actions import UnknownCommand
+from auditor.model.facts.actions import HOSTS, Touch, UnknownCommand
 from auditor.model.ids import local_name
 
 _ACTION_NAME = re.compile(r"[\w.-]+/([\w./-]*)@")
@@ -47,6 +48,9 @@ _RESTORES = re.compile(
     r"(?! (?:\w+ )?fail(?:ed|s))|deploy(?: the)?[ _-]?previous"
 )
 """Words in a name that indicate a rollback."""
+REASON = "`cancel-in-progress` stops it when the next run starts"
+_UNIQUE = re.compile(r"github\.(?:run_id|run_number|sha)\b")
+_REF = re.compile(r"github\.ref(?:_name)?\b")
 
 
 class _JobWithEarlier(NamedTuple):
@@ -78,7 +82,7 @@ def connect_jobs(
     across_jobs.mark_package_deployments([job.actions for job in jobs], scope)
 
     for job, earlier in with_earlier:
-        mark_cancelled_waiting(job.actions, job.lookup)
+        _mark_cancelled_waiting(job.actions, job.lookup)
         mark_third_party(job.actions, earlier, identity.partition("/")[0], scope)
         across_jobs.note_pulled_branch(job.actions)
         across_jobs.add_smoke_tests(job.actions, earlier, scope)
@@ -192,3 +196,37 @@ def _find_handled_tests(jobs: list[AnalyzedJob], handlers: list[AnalyzedJob], pi
         earlier_tests = tests & graph.preceding_jobs(handler.node.id)
         handled.update(test for test in earlier_tests if graph.starts_after(test, "failure", handler.node.id))
     return handled
+
+
+def _mark_cancelled_waiting(actions: Actions, lookup: Lookup) -> None:
+    """Mark deployments and commands that wait for a rollout as unable to fail the job if the next run can cancel them."""
+    if actions.touches and _can_be_cancelled(lookup):
+        actions.touches = [
+            replace(touch, fails=False, why=touch.why or REASON, cause=touch.cause if touch.why else "cancelled")
+            if (touch.verb == "observe" and touch.waits) or _starts_rollout(touch)
+            else touch
+            for touch in actions.touches
+        ]
+
+
+def _starts_rollout(touch: Touch) -> bool:
+    """Return whether a deployment needs its job until the end. A hosting platform completes or discards it by itself."""
+    is_hosted = touch.tool in HOSTS or touch.platform == "source"
+    return touch.verb == "deploy" and not (is_hosted or touch.commits)
+
+
+def _can_be_cancelled(lookup: Lookup) -> bool:
+    """Return whether a concurrency group of a job, its workflow or their callers cancels it."""
+    groups = (
+        (group, node) for node in lookup.node.chain for group in (node.job.concurrency, node.workflow.concurrency)
+    )
+    return any(group is not None and _cancels(group, replace(lookup, node=node)) for group, node in groups)
+
+
+def _cancels(concurrency: Concurrency, lookup: Lookup) -> bool:
+    """Return whether a later run of the same group cancels the job. Other runs do not share a group with a unique
+    name."""
+    if concurrency.cancels is None or not lookup.value_of(concurrency.cancels).can_be(True):
+        return False
+    name, by_tag = concurrency.group.text, all(event.cause == "tag" for event in lookup.run.events)
+    return _UNIQUE.search(name) is None and not (by_tag and _REF.search(name))

@@ -4,14 +4,17 @@ An application has the branches of its sources, and those that contain its objec
 applications above it. Each of these branches gets all inputs of the application.
 """
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 
 from msgspec import UNSET
 from msgspec.structs import replace
 
+from auditor.analysis.kubernetes.applied.repositories import is_published_by
+from auditor.analysis.kubernetes.applied.sources import remove_credentials
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open
+from auditor.analysis.questions.identities import build_id, join_as_name
 from auditor.analysis.scope.declared import matches_any
 from auditor.collectors.kubernetes.gitops.applications import Application, Applications
 from auditor.collectors.kubernetes.gitops.contents import Contents
@@ -19,15 +22,18 @@ from auditor.collectors.kubernetes.gitops.deliveries import Decided, Deliveries
 from auditor.collectors.kubernetes.gitops.images import Images
 from auditor.collectors.kubernetes.gitops.neighbors import Cluster, Neighbors, find_cluster
 from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
-from auditor.collectors.kubernetes.gitops.unread_charts import list_chart_gaps
-from auditor.collectors.kubernetes.gitops.updates import Updates
+from auditor.collectors.kubernetes.gitops.updates import Updates, build_image_id
+from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import has_known_folder
 from auditor.collectors.kubernetes.ownership import Ownership
 from auditor.collectors.kubernetes.policy_kinds import POLICY_GROUPS
 from auditor.collectors.kubernetes.workloads import is_own_image
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.facts.kubernetes import DeployedBranch, DeployedInput, ImageUpdate, Workload
-from auditor.model.gap import Gap
+from auditor.model.gap import Gap, gap_at
+from auditor.model.question import Topic
+
+_HINT = "Copy the chart into an audited repository, and install it from there."
 
 
 def deployed_branch_facts(
@@ -80,7 +86,7 @@ def deployed_branch_facts(
     yield from branches.list_facts()
     yield from images.updates.list_facts()
     for found, names in contents.in_unread_charts.items():
-        yield from list_chart_gaps(cluster, found, sorted(names), context)
+        yield from _list_chart_gaps(cluster, found, sorted(names), context)
 
 
 def _move_policies_last(applications: list[Application], manifests: Manifests, contents: Contents) -> list[Application]:
@@ -210,3 +216,23 @@ class _Branches:
                 known.setdefault((item.name, item.origin, item.through, item.neighbor, item.question), (item, set()))[
                     1
                 ].update(item.affects)
+
+
+def _list_chart_gaps(
+    cluster: str, application: Application, images: Collection[str], context: CollectContext
+) -> Iterator[Gap]:
+    """Yield a gap for the migrations of each image in the values of an unread chart. Each chart is one question."""
+    for source in (each.source for each in application.deliveries if images):
+        if has_known_folder(source, context) or any(is_published_by(source.url, it.remote) for it in context.places):
+            continue
+        name = (source.release.chart or remove_credentials(source.url)).rpartition("/")[2] or source.name
+        reason = (
+            f"The chart `{name}` of {source.by.kind} `{source.name}` was not read, so its hooks may run migrations."
+        )
+        known = f"{remove_credentials(source.url)} {source.revision}"
+        topic = Topic(id=build_id(cluster, f"chart/{join_as_name(name)}"), known=known, is_hidden=True)
+        for image in images:
+            path = build_image_id(cluster, image, join_as_name(name))
+            yield gap_at(
+                source.by.at(), "workload_migration", path, reason, "delivery.unread-chart", hint=_HINT, topic=topic
+            )

@@ -1,7 +1,7 @@
 """Apply the updaters to the first-party images of production, as inputs of their branches and as facts."""
 
 import re
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from fnmatch import fnmatchcase
 from functools import cached_property
@@ -13,8 +13,8 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open
 from auditor.analysis.questions.identities import build_id, join_as_name
+from auditor.collectors.kubernetes.admission.selectors import is_met, requirements
 from auditor.collectors.kubernetes.gitops.applications import Application
-from auditor.collectors.kubernetes.gitops.labels import find_added_labels, may_select
 from auditor.collectors.kubernetes.gitops.origins import Origins, image_input
 from auditor.collectors.kubernetes.manifests.chart_marks import chart_texts
 from auditor.collectors.kubernetes.updaters import UPDATERS, list_updates
@@ -33,6 +33,18 @@ from auditor.readers.text.yaml import Node
 
 type _Found = tuple[Updater, Update]
 _PATTERN = re.compile(r"[*?\[]")
+_TRACKING = frozenset(
+    {
+        "app.kubernetes.io/instance",
+        "app.kubernetes.io/managed-by",
+        "argocd.argoproj.io/instance",
+        "kustomize.toolkit.fluxcd.io/name",
+        "kustomize.toolkit.fluxcd.io/namespace",
+        "helm.toolkit.fluxcd.io/name",
+        "helm.toolkit.fluxcd.io/namespace",
+    }
+)
+"""Labels with which Argo CD, Flux and Helm mark the objects that they apply."""
 
 
 class Updates:
@@ -91,7 +103,7 @@ class Updates:
     @cached_property
     def _added_labels(self) -> frozenset[str]:
         manifests = self._objects.manifests
-        return find_added_labels((*manifests.objects, *manifests.other_environments))
+        return _find_added_labels((*manifests.objects, *manifests.other_environments))
 
     def _list_candidates(self, obj: Object, application: str, images: Sequence[DeployedInput]) -> list[_Found]:
         """Return the updates that can concern an object with these images, first those that have it as their target."""
@@ -222,3 +234,29 @@ def _build_key(update: Update) -> tuple[At | None, str, str]:
     if at or update.applications:
         return at, "" if _PATTERN.search(update.applications) else update.applications, ""
     return None, "", update.image if _names_image(update) else ""
+
+
+def _find_added_labels(objects: Iterable[Object]) -> frozenset[str]:
+    """Return the keys of the labels that deliveries can set in the objects that they apply."""
+    keys = set(_TRACKING)
+    for obj in objects:
+        spec = obj.node.get("spec", "template", "spec") if obj.kind == "ApplicationSet" else obj.node.get("spec")
+        if spec is None:
+            continue
+        keys.update(key for key, _ in spec.pairs("commonMetadata", "labels"))
+        for source in (spec.get("source") or spec, *spec.children("sources")):
+            keys.update(key for key, _ in source.pairs("kustomize", "commonLabels"))
+    return frozenset(keys)
+
+
+def may_select(selector: Node, labels: Mapping[str, str] | None, added: frozenset[str]) -> bool:
+    """Return False only if the known labels contradict a selector. `labels`: None if they are unknown. `added`: the
+    keys whose values can differ in the cluster."""
+    if labels is None or any(map(is_open, labels)):
+        return True
+    for key, operator, values in requirements(selector):
+        value = labels.get(key)
+        is_known = key not in added and not any(map(is_open, (key, operator, value or "", *values)))
+        if is_known and not is_met(operator, value, values):
+            return False
+    return True

@@ -1,31 +1,38 @@
 """Reads the objects of a running cluster in the same form as those in manifests."""
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.analysis.kubernetes.objects import ManifestGap, Manifests, Object, objects
 from auditor.analysis.kubernetes.values import items
+from auditor.analysis.questions.identities import build_role_id
+from auditor.analysis.rollouts import is_rollout
 from auditor.analysis.rollouts.past_runs import PastRuns
 from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.live import analysis_runs, pods, roles
 from auditor.collectors.kubernetes.live.api import ROLE, Api
 from auditor.collectors.kubernetes.live.delivery_fields import COMPARED
-from auditor.collectors.kubernetes.live.refused_lists import explain_refusals
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.collectors.kubernetes.resources import SETTINGS, Resource
 from auditor.model.place import At
+from auditor.model.question import Answer, Topic
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.yaml import text_of
+from auditor.words import inflect, join_quoted, plural
 
 _HOOKS = "validatingwebhookconfigurations"
 _NOTHING_READ = (
     f"{ROLE} If the account is limited to some namespaces, set the namespace of its context, or list them in "
     "`scope.production.namespaces`."
 )
+Refused = Mapping[Resource, Sequence[str]]
+"""Resource that the account cannot list in the whole cluster -> the namespaces in which it was read instead."""
 
 
 class AlreadyRead(Exception):
@@ -73,7 +80,7 @@ def read_cluster(api: Api) -> Manifests:
         first = manifests.unread[0]
         is_refused = any((each.group, each.kind) == first.unlisted_resource for each in refused)
         raise RequestError(first.reason, _NOTHING_READ if is_refused else first.hint, source=first.source)
-    explain_refusals(api.name, refused, manifests)
+    _explain_refusals(api.name, refused, manifests)
     manifests.live = webhooks_at or At(source=next(iter(api.given)))  # without the webhooks, the list of API groups
     manifests.response_times = api.given
     return manifests
@@ -163,3 +170,40 @@ def _settings_names(found: list[Object]) -> Iterator[str]:
                 if variable.text_at("name") == "INIT_CONFIG"
             ]
         yield from filter(None, map(text_of, names))
+
+
+def _explain_refusals(cluster: str, refused: Refused, manifests: Manifests) -> None:
+    """Assign the refused lists in `manifests` to the question about the account's role."""
+    topic = _build_topic(cluster, refused)
+    resources = {(resource.group, resource.kind): resource for resource in refused}
+    is_limited = any(refused.values())
+    released = (obj for obj in manifests.objects if obj.kind == "Deployment" or is_rollout(obj.group, obj.kind))
+    namespaces = frozenset(obj.namespace for obj in released)
+
+    def explain(manifest_gap: ManifestGap) -> ManifestGap:
+        resource = resources.get(manifest_gap.unlisted_resource)
+        if resource is None or not is_limited:
+            return replace(manifest_gap, topic=topic) if resource else manifest_gap
+        # The objects of other namespaces neither control nor scale a workload that was read.
+        listed_in = frozenset(refused[resource])
+        unread = namespaces - listed_in if resource.is_read_by_namespace else frozenset()
+        controlled = unread if is_rollout(resource.group, resource.kind) else frozenset()
+        return replace(
+            manifest_gap, topic=topic, listed_in=listed_in, controlled_namespaces=controlled, spares_rollouts=not unread
+        )
+
+    manifests.unread = list(map(explain, manifests.unread))
+    if any(resource.kind == analysis_runs.KIND for resource in refused):
+        manifests.past = replace(manifests.past, topic=topic)
+
+
+def _build_topic(cluster: str, refused: Refused) -> Topic:
+    """Return a topic without an ID, so that each list keeps the ID that its confirmations name."""
+    names = sorted(resource.qualified_name for resource in refused)
+    namespaces = sorted({name for read in refused.values() for name in read})
+    count = plural(len(names), "resource type")
+    text = f"The account lacks the permission to list {count} in cluster `{cluster}`: {join_quoted(names)}."
+    if namespaces:
+        place = f"{inflect(len(namespaces), 'namespace')} {join_quoted(namespaces)}"
+        text = f"Workloads were read only in the {place}. {text}"
+    return Topic(id="", text=text, answers=(Answer(type="permission", text=ROLE),), part_of=build_role_id(cluster))

@@ -4,6 +4,7 @@ For example, `k8s/` stands for the YAML and JSON files and the kustomizations at
 files of Terraform and helmfile that may install charts. A file that is configured by name is listed whatever its type.
 """
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -11,14 +12,15 @@ from auditor.analysis.kubernetes.installation import is_helmfile, may_install_co
 from auditor.analysis.kubernetes.names import TESTS, is_kustomization
 from auditor.analysis.kubernetes.objects import ManifestGap, Manifests
 from auditor.collectors.kubernetes.manifests.chart_marks import installs_policy_chart
-from auditor.collectors.kubernetes.manifests.paths import expand
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import parents_of, walk
 from auditor.readers.git.missing import missing_parts
-from auditor.readers.text import files
+from auditor.readers.text import files, globs
 from auditor.readers.text.files import TERRAFORM
 
 SUFFIXES = {".yaml", ".yml", ".json"}
+_GLOB = re.compile(r"[*?\[]")
 
 
 def list_configured_files(patterns: list[str], context: CollectContext, manifests: Manifests) -> list[Path]:
@@ -83,3 +85,17 @@ def _may_install_charts(path: Path, context: CollectContext) -> bool:
     return (
         is_helmfile(data) or may_install_controller(data, path.name) or installs_policy_chart(data, path, context.root)
     )
+
+
+def expand(pattern: str, root: Path) -> Iterator[Path]:
+    """Return the existing paths that match a pattern. Invalid globs match nothing."""
+    path = root / pattern
+    if not _GLOB.search(pattern) or not globs.has_pattern(pattern, root):
+        if exists(path) or path.is_symlink():
+            yield path
+        return
+    try:
+        relative = pattern.removeprefix("./")
+        yield from sorted(root.glob(relative)) or globs.find(relative, root, hidden=True, recursive=True)
+    except ValueError, NotImplementedError, OSError:
+        return

@@ -1,5 +1,6 @@
 """Builds the facts `cluster_access` and `cluster_user`."""
 
+import re
 from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 
@@ -9,10 +10,10 @@ from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.namespaces import production_views
 from auditor.collectors.kubernetes.live.deployers import EXEC_REQUIRES_CREATE, namespaces
 from auditor.collectors.kubernetes.live.escalation import code
-from auditor.collectors.kubernetes.live.roles import Grant, Roles
-from auditor.collectors.kubernetes.people.accounts import PeopleFilter, account_name
+from auditor.collectors.kubernetes.live.roles import Grant, Roles, principals
 from auditor.collectors.kubernetes.people.manifest_roles import ANYONE, ManifestRoles, UncertainGrant
 from auditor.collectors.kubernetes.people.paths import AccessPaths, EditedObject, Path
+from auditor.model.accounts import matches_account
 from auditor.model.configuration import Scope
 from auditor.model.facts.accounts import ClusterAccess, ClusterUser
 from auditor.model.gap import Gap
@@ -25,6 +26,28 @@ _UNKNOWN_RELEASE = (
     "unknown"
 )
 _LIST_RESOURCES = "List the resources of the role without `pods/exec` and `*`."
+_EVERYONE = frozenset(
+    {
+        "group:system:authenticated",
+        "group:system:authenticated:oauth",
+        "group:system:unauthenticated",
+        "user:system:anonymous",
+    }
+)
+"""Names of Kubernetes and OpenShift that include people, although they start with `system:`."""
+_PROVIDERS = {
+    "Kubernetes": r"(?:user|group):system:.*|user:(?:kube-apiserver|kube-proxy|kubernetes|cluster-autoscaler)",
+    "kubeadm": r"group:kubeadm:.*|user:(?:kubernetes-admin|kube-apiserver-kubelet-client)",
+    "EKS": r"(?:user|group):eks:.*",
+    "GKE": r"user:(?:kubelet(?:-nodepool)?(?:-bootstrap)?|[^@]+@[^@]+\.gserviceaccount\.com|serviceAccount:.+)",
+    "AKS": r"user:(?:aks-support|aksService|aksProblemDetector|acsService|hcpService|clusterAdmin|clusterUser"
+    r"|masterclient|nodeclient)",
+    "k3s and RKE2": r"user:(?:k3s|rke2)-(?:cloud-controller-manager|controller)",
+    "OpenShift": r"user:(?:kube:admin|kubeadmin)",
+    "Flux": r"user:gotk:[^:]+:reconciler",
+}
+"""Product -> its components, and the administrator accounts that exist in each of its clusters."""
+_BUILT_IN = re.compile("|".join(_PROVIDERS.values()))
 
 
 def people_in_cluster(
@@ -110,3 +133,27 @@ def _build_fact(cluster: str, principal: str, paths: list[tuple[Grant, Path]]) -
         namespaces=sorted({namespace for _, path in paths for namespace in path.namespaces}),
         grants=list(dict.fromkeys(grants)),
     )
+
+
+class PeopleFilter:
+    """Tells people from programs. Names have the form `user:NAME` or `group:NAME`, as in `Roles`."""
+
+    def __init__(self, scope: Scope) -> None:
+        self._held = {principals(account)[0].lower() for accounts in scope.people.values() for account in accounts}
+        self._deployers = {principals(account)[0] for account in scope.deployers}
+        self._machines = scope.machine_accounts
+
+    def is_person(self, principal: str) -> bool:
+        """Return whether people can use an account. This includes a machine account that `scope.people` lists."""
+        if principal in _EVERYONE or principal.lower() in self._held:
+            return True
+        return not (
+            _BUILT_IN.fullmatch(principal)
+            or principal in self._deployers
+            or matches_account(self._machines, account_name(principal))
+        )
+
+
+def account_name(principal: str) -> str:
+    """Return the name of a user, or `group:NAME`."""
+    return principal.removeprefix("user:")
