@@ -136,11 +136,8 @@ def read_available(api: Api, owner: str) -> dict[str, dict[str, Any]]:
     except RequestError as error:
         if error.status != 404:
             raise
-        pages = (
-            list(api.pages("/user/repos", affiliation="owner"))
-            if _is_current_user(api, owner)
-            else list(api.pages(f"/users/{owner}/repos"))
-        )
+        is_own = _is_current_user(api, owner)
+        pages = list(api.pages("/user/repos", affiliation="owner") if is_own else api.pages(f"/users/{owner}/repos"))
     return {str(repository["full_name"]): repository for page in pages for repository in page.value}
 
 

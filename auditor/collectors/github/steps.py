@@ -149,11 +149,9 @@ def find_repository(api: Api, configured: ConfiguredRepository, *, files: bool) 
     except RequestError as error:
         if error.status != 404:
             raise
-        hint = (
-            "Check the name and the repository access of the token."
-            if not api.client.is_anonymous
-            else f"If the repository is private, set {TOKENS[0]}."
-        )
+        hint = "Check the name and the repository access of the token."
+        if api.client.is_anonymous:
+            hint = f"If the repository is private, set {TOKENS[0]}."
         reason = "The repository does not exist on GitHub, or the token cannot read it."
         hint_type: AnswerType = "source" if api.client.is_anonymous else "permission"
         raise RequestError(

@@ -94,11 +94,8 @@ def _check_caches(checker: _JobChecker) -> None:
         if key is None or not key.text:
             checker.refuse("missing-key", "a cache requires `key`", position_of(node))
         elif not _is_cache_key(key.text):
-            checker.refuse(
-                "invalid-value",
-                'the `key` of a cache can contain {{ hash "GLOB" }}, but no other expression',
-                position_of(key),
-            )
+            problem = 'the `key` of a cache can contain {{ hash "GLOB" }}, but no other expression'
+            checker.refuse("invalid-value", problem, position_of(key))
         if not read_texts(node.get("paths")):
             checker.refuse("missing-key", "a cache requires `paths`", position_of(node))
 
@@ -217,11 +214,8 @@ def _check_deploy_text(checker: _JobChecker, name: str, value: Text | None, vers
         if variables and _VARIABLE_REFERENCE.fullmatch(body.strip()):
             continue
         if close and "}" not in body and not _ALLOWED_REFERENCE.fullmatch(body.strip()):
-            checker.refuse(
-                "invalid-value",
-                f"`deploy.{name}` can refer only to {variables}CI_ variables and to outputs of jobs in `needs`",
-                value.at,
-            )
+            problem = f"`deploy.{name}` can refer only to {variables}CI_ variables and to outputs of jobs in `needs`"
+            checker.refuse("invalid-value", problem, value.at)
 
 
 def _check_environment(checker: _JobChecker, node: Node | None) -> None:
@@ -252,11 +246,8 @@ def _check_matrix(checker: _JobChecker) -> None:
     for dimension, values in job.matrix.items():
         texts_of_values = [value.text for value in values]
         if not VARIABLE.fullmatch(dimension) or dimension.startswith(_RESERVED_PREFIXES) or dimension in taken:
-            checker.refuse(
-                "invalid-name",
-                f'matrix key "{clip(dimension)}" is not a valid variable name, or is already used',
-                job.parallel,
-            )
+            problem = f'matrix key "{clip(dimension)}" is not a valid variable name, or is already used'
+            checker.refuse("invalid-name", problem, job.parallel)
         if not texts_of_values or len(set(texts_of_values)) != len(texts_of_values):
             checker.refuse(
                 "invalid-value", f'matrix key "{clip(dimension)}" requires a list of different values', job.parallel

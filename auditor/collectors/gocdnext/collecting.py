@@ -190,10 +190,8 @@ def _rejected_folder_gaps(problem: str, identity: str, pipeline: str, document: 
 
 def _unclear_file_gaps(file: PipelineFile, identity: str, pipeline: str, document: Document) -> Iterator[Gap]:
     """Yield the gaps of a file with unknown syntax. gocdnext may reject it, or it may change what the jobs do."""
-    at, messages = (
-        files.locate_in(document, file.unclear[0].at),
-        [each.message for each in sort_and_limit(file.unclear)],
-    )
+    at = files.locate_in(document, file.unclear[0].at)
+    messages = [each.message for each in sort_and_limit(file.unclear)]
     reason = sentence(f"It is unknown whether gocdnext supports this: {'; '.join(messages)}")
     hint = f"Correct the file, unless a version of gocdnext after {file.version} has added this syntax."
     topic = Topic(id=build_id(identity, "unknown-syntax"), known="\n".join(list_cited(reason)))

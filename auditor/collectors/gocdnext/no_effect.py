@@ -32,11 +32,8 @@ def find_in_file(root: Node) -> Iterator[Diagnostic]:
     for node in root.children("materials"):
         kinds = [kind for kind in ("git", "upstream", "cron", "manual") if non_null(node.get(kind)) is not None]
         if len(kinds) > 1:
-            yield Diagnostic(
-                "material-twice",
-                f"a material has the types {' and '.join(kinds)}: only `{kinds[0]}` is used",
-                position_of(node),
-            )
+            message = f"a material has the types {' and '.join(kinds)}: only `{kinds[0]}` is used"
+            yield Diagnostic("material-twice", message, position_of(node))
 
 
 def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnostic]:
@@ -45,11 +42,8 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnosti
     seen: set[str] = set()
     for stage in pipeline.stages:
         if stage.text in seen:
-            yield Diagnostic(
-                "stage-twice",
-                f'stage "{clip(stage.text)}" is listed twice, so its position is undefined',
-                stage.at,
-            )
+            message = f'stage "{clip(stage.text)}" is listed twice, so its position is undefined'
+            yield Diagnostic("stage-twice", message, stage.at)
         seen.add(stage.text)
     for job in pipeline.jobs.values():
         yield from _find_in_job(job)
@@ -72,11 +66,8 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnosti
 def _find_in_job(job: Job) -> Iterator[Diagnostic]:
     gate = job.own_nodes.get("approval")
     if gate is not None and job.approval is None:
-        yield Diagnostic(
-            "null-approval",
-            f'job "{job.name}": `approval` has no value, so the job is not an approval gate',
-            position_of(gate),
-        )
+        message = f'job "{job.name}": `approval` has no value, so the job is not an approval gate'
+        yield Diagnostic("null-approval", message, position_of(gate))
     keys = ("with",) if not text_of(job.uses) else ()
     for key in _INERT_GATE_KEYS if job.is_gate else keys:
         node = non_null(job.own_nodes.get(key))

@@ -41,10 +41,8 @@ def ask_for_missing_values(folders: Iterable[Path], context: CollectContext) -> 
     """Yield gaps for each entry of `scope.production.values` without a file. Any chart may then have other values."""
     for pattern in context.scope.production.values or ():
         if not any(path.is_file() for path in globs.find(pattern, context.root)):
-            reason, hint = (
-                f"`scope.production.values` names {pattern}, which is no file.",
-                "Correct this path in auditor.yaml.",
-            )
+            reason = f"`scope.production.values` names {pattern}, which is no file."
+            hint = "Correct this path in auditor.yaml."
             for repository in sorted({context.place_of(folder).name for folder in folders}):
                 for kind in KINDS:
                     yield Gap(kind, repository, reason, "file.missing", (pattern,), hint=hint, hint_type="declaration")

@@ -107,11 +107,9 @@ def _describe_delivery(chart: Path, delivery: Delivery, base: Path) -> dict[str,
     def describe(layer: Layer) -> object:
         if isinstance(layer, InlineValues):
             return {"inline": layer.inline}
-        return (
-            layer
-            if EXTERNAL_FILE.match(layer) or layer.startswith(ONE_OF)
-            else relpath(delivery.repository / layer, base)
-        )
+        if EXTERNAL_FILE.match(layer) or layer.startswith(ONE_OF):
+            return layer
+        return relpath(delivery.repository / layer, base)
 
     options: dict[str, object] = {
         "values": list(map(describe, delivery.values)),

@@ -123,10 +123,8 @@ def prepare(spec: ChartSpec, chart: ChartFiles, context: CollectContext) -> Prep
     if chart.is_library:
         raise ChartError("a library chart renders no objects", code="helm.library")
     if spec.rendered:  # the recording is not part of its own inputs
-        chart.files.pop(
-            Path(os.path.relpath(resolve_path(context.root, chart.folder, spec.rendered), chart.folder)).as_posix(),
-            None,
-        )
+        recording = resolve_path(context.root, chart.folder, spec.rendered)
+        chart.files.pop(Path(os.path.relpath(recording, chart.folder)).as_posix(), None)
     texts = [read_values(layer, chart, context) for layer in spec.values]
     if not spec.default_values:
         chart.files.pop("values.yaml", None)

@@ -179,11 +179,11 @@ def check_doubts(prepared: PreparedChart, request: Request, rendering: RenderRes
             continue
         if subchart and runs_only_third_party_images(rendering, subchart, owner):
             continue
-        hint = (
-            "Set `api_versions` of this chart to those of the cluster, and put the `helm` executable on the PATH."
-            if doubt.needs_api_versions
-            else ""
-        )
+        hint = ""
+        if doubt.needs_api_versions:
+            hint = (
+                "Set `api_versions` of this chart to those of the cluster, and put the `helm` executable on the PATH."
+            )
         file = doubt.template.partition("!")[0]
         reason = f"{doubt.template}: {doubt.reason}"
         values = (doubt.template, *list_cited(doubt.reason))

@@ -194,10 +194,8 @@ class CoverageFacts:
             covered.doubts.insert(0, self.elsewhere)
         if self._registry_unknown(pattern):
             covered.escapes = dict.fromkeys(covered.escapes)
-            covered.doubts.insert(
-                0,
-                "Kyverno may use another default registry, because its ConfigMap may be in a file that could not be read",
-            )
+            doubt = "Kyverno may use another default registry, because its ConfigMap may be in a file that could not be read"
+            covered.doubts.insert(0, doubt)
         return covered
 
     def attestation_facts(self) -> Iterator[Yielded]:
@@ -263,10 +261,8 @@ class CoverageFacts:
             if in_force is False and past is None:
                 past = []
             elif in_force is None and past == []:
-                in_force, dormant = (
-                    False,
-                    "the exemption may not be active, and it would not exempt any production image",
-                )
+                in_force = False
+                dormant = "the exemption may not be active, and it would not exempt any production image"
             if past is None:
                 yield doubt_gap("exemption.lets_past", exemption.id, doubt, source=at.source, line=at.line)
             if in_force is None:

@@ -76,11 +76,9 @@ def may_belong_to_connaisseur(obj: Object) -> bool:
 
 def is_controller_of_engine(engine: str, group: str, kind: str, name: str, node: Node) -> bool:
     """Return whether an object is the Deployment of an admission controller."""
-    return (
-        is_kyverno_controller(group, kind, name, node)
-        if engine == KYVERNO
-        else runs_controller_image(engine, group, kind, node)
-    )
+    if engine == KYVERNO:
+        return is_kyverno_controller(group, kind, name, node)
+    return runs_controller_image(engine, group, kind, node)
 
 
 def is_any_controller(group: str, kind: str, name: str, node: Node) -> bool:

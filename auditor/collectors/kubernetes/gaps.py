@@ -42,9 +42,8 @@ def cluster_gaps(cluster: str, manifests: Manifests, engines: Engines, context: 
         (POLICY_CONTROLLER, find_installer(manifests, POLICY_CONTROLLER)),
         (CONNAISSEUR, find_installer(manifests, CONNAISSEUR)),
     ):
-        for kind in (
-            ("exemption",) if name != CONNAISSEUR else ("admission_policy", "exemption")
-        ):  # the values of Connaisseur's chart contain its policies
+        # The values of Connaisseur's chart contain its policies.
+        for kind in ("exemption",) if name != CONNAISSEUR else ("admission_policy", "exemption"):
             if installer is not None:
                 reason = f"{installer.kind} `{installer.name}` installs {ENGINES[name]} with settings that are not read here."
                 values = (installer.kind, installer.name, name)

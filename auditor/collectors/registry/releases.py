@@ -90,11 +90,8 @@ class Releases:
     def _read_hosted_tags(self, tag: str, source: str) -> Mapping[str, list[str]]:
         """Return the tags from the server that hosts the repository. Empty if the server does not list this tag."""
         tags_by_repository = self._context.tags
-        repository = (
-            source
-            if source in tags_by_repository
-            else next((glob for glob in tags_by_repository if fnmatchcase(source, glob)), "")
-        )
+        matching = (glob for glob in tags_by_repository if fnmatchcase(source, glob))
+        repository = source if source in tags_by_repository else next(matching, "")
         commits = tags_by_repository.get(repository, {})
         if isinstance(commits, Unreadable):
             raise commits

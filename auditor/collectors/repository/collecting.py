@@ -406,9 +406,8 @@ def _risk_path_facts(
         yield Gap("risk_path", f"{name}/{path}", message, "file.unreadable", hint=_HINT_READABLE, source=source)
     for path in (path for hit in by_content.hits for path in hit.files):
         with suppress(Unreadable):
-            context.document(
-                tree.repository.root / path, within=tree.repository.root
-            )  # to record its hash, because its text made it a risk path
+            # Record its hash, because its text made it a risk path.
+            context.document(tree.repository.root / path, within=tree.repository.root)
     for hit in filterfalse(_has_no_migrations, (*path_hits, *by_content.hits)):
         at = context.mention(tree.repository.root / hit.path)
         identity = f"{name}/{hit.name}"

@@ -87,11 +87,9 @@ def _read_provider(
         kinds = [kind for kind in ("aws", "saml", "x509") if nested_bodies(resource.body, kind)]
         issuer = f"https://{kinds[0]}.invalid" if kinds else Unknown("the provider specifies none")
     attributes = values.attribute(resource.body, "attribute_mapping")
-    mapping = (
-        attributes
-        if isinstance(attributes, Unknown)
-        else parse_mapping(attributes if isinstance(attributes, dict) else {})
-    )
+    mapping = attributes if isinstance(attributes, Unknown) else Mapping()
+    if isinstance(attributes, dict):
+        mapping = parse_mapping(attributes)
     condition = FALSE if _is_disabled(resource, values) else _read_condition(resource, mapping, values)
     return pool, issuer, mapping, condition
 

@@ -213,11 +213,9 @@ def _login(account: dict[str, Any] | None) -> str:
 
 def _explain(error: RequestError) -> RequestError:
     """Return the error of a request for a run. A missing permission has status 403, not 404."""
-    return (
-        RequestError(_DELETED, _RETENTION_HINT, code="deployment.deleted-run", source=error.source)
-        if error.status == 404
-        else error
-    )
+    if error.status != 404:
+        return error
+    return RequestError(_DELETED, _RETENTION_HINT, code="deployment.deleted-run", source=error.source)
 
 
 def _parse_run(value: dict[str, Any]) -> WorkflowRun:

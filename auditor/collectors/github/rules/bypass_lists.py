@@ -93,10 +93,8 @@ def list_answers(repository: GithubRepository, level: str, needs: str) -> tuple[
     who = f"an administrator of {repository.name}" if level == "Repository" else ENTERPRISE_OWNER
     command = f"`{format_audit(repository.api.host)}`"
     if level == "Organization":
-        who, needs = (
-            f"an owner of the organization {repository.name.partition('/')[0]}",
-            f"{needs} (of the organization)",
-        )
+        who = f"an owner of the organization {repository.name.partition('/')[0]}"
+        needs += " (of the organization)"
         command = describe_owner_audit(repository.api.host)
     texts = [f"Ask {who} to run {command}. It prints findings, or the command that confirms the list."]
     texts += [f"Use a GitHub App with the permission {needs}."] * (who != ENTERPRISE_OWNER)

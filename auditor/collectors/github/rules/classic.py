@@ -91,10 +91,8 @@ class HiddenRule(RequestError):
 def _build_visible_rule(summary: Summary, branch: str) -> BranchRule:
     """Build a rule in which all hidden settings are off."""
     own = summary.rule
-    approvals, code_owners = (
-        int(own.get("requiredApprovingReviewCount") or 0),
-        own.get("requiresCodeOwnerReviews") is True,
-    )
+    approvals = int(own.get("requiredApprovingReviewCount") or 0)
+    code_owners = own.get("requiresCodeOwnerReviews") is True
     blocks_force_push = own.get("allowsForcePushes") is False
     return BranchRule(
         at=summary.branch.at("protected"),

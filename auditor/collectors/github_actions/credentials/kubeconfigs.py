@@ -35,9 +35,8 @@ class Kubeconfig(Struct):
                 self._current = {*names, *(() if is_replaced else self._current)}
             if not (self._current or self._used) or command.name in {"chmod", "mkdir"}:
                 continue
-            if any(map(command.variable, ("KUBECONFIG", "HELM_KUBECONTEXT"))) or any(
-                map(_SELECTS.search, command.words)
-            ):
+            has_variable = command.variable("KUBECONFIG") or command.variable("HELM_KUBECONTEXT")
+            if has_variable or any(map(_SELECTS.search, command.words)):
                 self._is_unclear = True
             elif platform_of_tool(command.name) == "kubernetes":
                 self._used |= self._current

@@ -40,10 +40,10 @@ class Diagnostics(Struct):
         return At(source=node.source or self.document.source, line=line, column=column, pointer=node.pointer)
 
 
-def describe_path(pointer: str, key: str = "") -> str:
+def describe_path(pointer: str) -> str:
     """Return a JSON pointer as a path for messages, such as `jobs.deploy.steps[0].run`."""
     path = ""
-    for part in [*pointer.split("/")[1:], *([key] if key else [])]:
+    for part in pointer.split("/")[1:]:
         name = clip(part.replace("~1", "/").replace("~0", "~"))
         path += f"[{name}]" if name.isdecimal() and path else f".{name}" if path else name
     return f"`{path}`" if path else "the file"

@@ -95,11 +95,9 @@ class Server:
         if len(slugs) == 1:
             return Project(self, repository, *self._detail(slugs[0]))
         files = f"`{repository.config_path}` of {repository.name}"
-        reason = (
-            f"The projects `{slugs[0]}` and `{slugs[1]}` in gocdnext both read {files}."
-            if slugs
-            else f"No project in gocdnext reads {files}."
-        )
+        reason = f"No project in gocdnext reads {files}."
+        if slugs:
+            reason = f"The projects `{slugs[0]}` and `{slugs[1]}` in gocdnext both read {files}."
         hint = "Set `sources.gocdnext.project` to the slug of the project."
         values = (*slugs[:2], repository.config_path, repository.name)
         raise Missing(reason, hint, code="gocdnext.unknown-project", values=values, hint_type="source")

@@ -77,9 +77,8 @@ def _locate_values(installation: JobInstallation, pipeline: str, chart: Path, co
             layers.append(context.uri(file))
         else:
             layers.append(set_at_run_time if "$" in name else f"{UNREAD_VALUES}{name}{NOT_IN_REPOSITORY}")
-    return (
-        layers[1:] if layers[:1] == [context.uri(chart / "values.yaml")] else layers
-    )  # the defaults come first anyway
+    # The defaults come first anyway.
+    return layers[1:] if layers[:1] == [context.uri(chart / "values.yaml")] else layers
 
 
 def _list_working_folders(installation: JobInstallation, chart: Path, root: Path) -> list[Path]:

@@ -73,11 +73,7 @@ def deployed_branch_facts(
             branches.add(found, namespaces)
         elif not found.namespace:
             is_undecided = True
-    hiding = (
-        [manifest_gap for manifest_gap in manifests.unread if "workload" in (manifest_gap.hides or ())]
-        if is_undecided
-        else []
-    )
+    hiding = [gap for gap in manifests.unread if is_undecided and "workload" in (gap.hides or ())]
     yield from (manifest_gap.gap("deployed_branch", cluster) for manifest_gap in hiding[:1])
     for found in applications:
         if found.tool == "Argo CD" and found.namespace == (found.by.namespace or "argocd"):

@@ -48,7 +48,7 @@ class Deliveries:
     the releases that were replaced with the output of their charts."""
 
     def __init__(self, cluster: str, manifests: Manifests, replaced: Iterable[Object], context: CollectContext) -> None:
-        self._cluster, self._manifests, self._context = cluster, manifests, context
+        self._manifests, self._context = manifests, context
         elsewhere = {_identify(obj) for obj in manifests.other_environments}
         objects = {_identify(obj): obj for obj in (*manifests.other_environments, *manifests.objects, *replaced)}
         self.flux = FluxSources(objects.values())

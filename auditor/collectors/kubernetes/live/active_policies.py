@@ -121,9 +121,7 @@ class ActivePolicies:
             problems = list(self._policy_problems(self._objects[identity], policy))
             reasons = [problem for problem in problems if isinstance(problem, Remark)]
             doubt = (
-                next((problem for problem in problems if isinstance(problem, ManifestGap)), None)
-                if not reasons
-                else None
+                None if reasons else next((problem for problem in problems if isinstance(problem, ManifestGap)), None)
             )
             if doubt is not None:
                 yield doubt.gap(NOT_IN_FORCE, identity)

@@ -80,10 +80,7 @@ def deployers(cluster: str, context: CollectContext, manifests: Manifests) -> It
     if not declared and any(manifest_gap.hides == frozenset({"deployer"}) for manifest_gap in manifests.unread):
         return  # an unread object of Flux or kapp-controller may use any ServiceAccount
     has_deployer = False
-    topic = next(
-        (manifest_gap.topic for manifest_gap in manifests.unread if manifest_gap.workloads and manifest_gap.policies),
-        UNSET,
-    )
+    topic = next((gap.topic for gap in manifests.unread if gap.workloads and gap.policies), UNSET)
     for account in declared or _external_accounts(roles, manifests, judge):
         grants = list(roles.grants(principals(account)))
         deploying = [grant for grant in grants if judge.deploys(grant)]

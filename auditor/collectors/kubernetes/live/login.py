@@ -221,10 +221,8 @@ def _get_token(configuration: Any) -> str:
 
 def _run_plugin(user: Entry, cluster: Entry) -> dict[str, str]:
     """Return the `status` that the credential plugin of a user prints. Raises FileNotFoundError if it is not installed."""
-    node, provider = (
-        _import_client("config.kube_config").ConfigNode,
-        _import_client("config.exec_provider").ExecProvider,
-    )
+    node = _import_client("config.kube_config").ConfigNode
+    provider = _import_client("config.exec_provider").ExecProvider
     plugin = provider(node("exec", user.settings["exec"]), user.folder, node("cluster", cluster.settings))
     status: dict[str, str] = plugin.run()
     if not (status.get("token") or (status.get("clientCertificateData") and status.get("clientKeyData"))):

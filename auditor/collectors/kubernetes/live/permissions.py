@@ -101,11 +101,9 @@ class PermissionCheck:
         `everywhere`: whether access to all workloads is necessary. `mighty`: whether the account has all permissions in
         the cluster.
         """
-        return (
-            self._excess_in_namespace(grant, mighty=mighty)
-            if grant.namespace
-            else self._excess_in_cluster(grant, everywhere=everywhere)
-        )
+        if grant.namespace:
+            return self._excess_in_namespace(grant, mighty=mighty)
+        return self._excess_in_cluster(grant, everywhere=everywhere)
 
     def _excess_in_namespace(self, grant: Grant, *, mighty: bool) -> Iterator[str]:
         where = grant.namespace

@@ -57,9 +57,8 @@ def expand_charts(manifests: Manifests, context: CollectContext) -> list[Object]
                     manifests.objects += rendered_objects(release, folder, values, manifests, context)
             elif engine := controller_of_chart(release.chart):
                 values = layers.merge_values(release.layers, obj)
-                is_chart = not release.path or release.path.startswith(
-                    "charts/"
-                )  # a folder of another repository is unknown
+                # A folder of another repository is unknown.
+                is_chart = not release.path or release.path.startswith("charts/")
                 installed_charts.append((engine, release, Values(values.node, values.whole and is_chart)))
                 manifests.objects += objects_in_values(release, values.node)
             else:

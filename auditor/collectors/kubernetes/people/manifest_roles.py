@@ -138,10 +138,8 @@ class ManifestRoles:
             rules, manifest_gap = _EVERYTHING, manifest_gap or self._unknown.get(key, missing)
         if obj.kind == "RoleBinding" and (not namespace or _has_variable(namespace)):
             hint = "Set `metadata.namespace`, or add the cluster with `sources.kubernetes.context`."
-            namespace, manifest_gap = (
-                "",
-                manifest_gap or _build_gap(obj, f"the namespace of {binding} is unknown", hint),
-            )
+            namespace = ""
+            manifest_gap = manifest_gap or _build_gap(obj, f"the namespace of {binding} is unknown", hint)
         grant = Grant(f"{obj.kind} {obj.name}", namespace, f"{kind} {name}", rules, obj.at())
         if manifest_gap is not None and is_patched:
             self.uncertain.append(UncertainGrant(ANYONE, grant, manifest_gap))

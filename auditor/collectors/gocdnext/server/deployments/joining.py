@@ -140,9 +140,7 @@ def _describe(right: _Right, vote: Vote, server: Server) -> Remark:
     assert right.start is not None
     times = f"{right.gained} at {time_of_day(right.start, vote.when)}"
     approved = f"approved at {time_of_day(vote.when, vote.when)}"
-    story = (
-        f"{times} and {approved}"
-        if right.end is None
-        else f"{times}, {approved}, and lost this right at {time_of_day(right.end, vote.when)}"
-    )
+    story = f"{times} and {approved}"
+    if right.end is not None:
+        story = f"{times}, {approved}, and lost this right at {time_of_day(right.end, vote.when)}"
     return Remark(message=f"was approved by {server.people().person(vote.account)}, who {story}", at=right.location)

@@ -251,11 +251,9 @@ class DeliveredFolders(AppliedFolders):
             return [] if is_selected and end.is_excluded else [end]
         by, uri = applying[0].by, self._build.context.uri(kustomization)
         reason = f"{by.kind} `{by.name}` does not build {uri}, because it sets `directory`"
-        return (
-            []
-            if is_selected
-            else [replace(self._deliver(way, item, file), omission=reason, source_position=None) for item in applying]
-        )
+        if is_selected:
+            return []
+        return [replace(self._deliver(way, item, file), omission=reason, source_position=None) for item in applying]
 
     def _deliver(self, way: Way, delivery: AppliedSource, file: Path) -> Way:
         is_other = self._table.decide(delivery, way.root.absolute()).is_other

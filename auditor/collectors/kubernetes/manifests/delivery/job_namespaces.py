@@ -48,11 +48,10 @@ class JobNamespaces:
         # Without a kustomization or a delivery, the file only has a way because it exists. The job takes its place.
         others = [way for way in placed if is_listed or way.delivered]
         plain = next((way for way in placed if way not in others), None)
-        plain = (
-            replace(plain, omission="", is_excluded=False)
-            if plain
-            else Way((), path.parent, self._build.aside(path.parent))
-        )
+        if plain:
+            plain = replace(plain, omission="", is_excluded=False)
+        else:
+            plain = Way((), path.parent, self._build.aside(path.parent))
         return [*others, *(_with_namespace(plain, name, document) for name in namespaces)]
 
     def _place_built(self, way: Way, document: Document) -> list[Way]:

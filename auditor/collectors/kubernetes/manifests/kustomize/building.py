@@ -85,11 +85,8 @@ def parse_file(
         return document, (parse_kustomization_file if is_kustomization(path) else parse_manifest)(document.data)
     except TextError as error:
         template = is_template(document.data)
-        reason = (
-            f"{document.uri} is a template, not YAML"
-            if template
-            else f"{document.uri} is not valid YAML: {error.message}"
-        )
+        problem = "is a template, not YAML" if template else f"is not valid YAML: {error.message}"
+        reason = f"{document.uri} {problem}"
         hint = "Render it, and add the rendered file to `sources.kubernetes.manifests`." if template else ""
         if is_json_stream(document.data):
             reason = f"{document.uri} contains several JSON documents, which `auditor` cannot read from one file"
@@ -239,11 +236,9 @@ class Build(Struct, dict=True):
 
     def unknown_changes(self, path: Path) -> ManifestGap | None:
         """Return the problem that makes the changes to a file unknown, None if they are known."""
-        return (
-            next((self.lost[folder] for folder in (path, *parents_of(path)) if folder in self.lost), None)
-            if self.lost
-            else None
-        )
+        if not self.lost:
+            return None
+        return next((self.lost[folder] for folder in (path, *parents_of(path)) if folder in self.lost), None)
 
     def _find_nested_kustomizations(self, paths: list[Path]) -> set[Path]:
         """Return the kustomizations that other kustomizations include, directly or indirectly."""
