@@ -57,8 +57,8 @@ def read(repository: GithubRepository) -> Iterator[Item]:
                 yield build_gap("environment.refs", identity, error)
         if environment.administrators_bypass is None:
             reason = "GitHub does not return whether administrators can bypass the protection rules."
-            error = RequestError(reason, code="environment.unknown-bypass", source=page.source)
-            yield build_gap("environment.administrators_bypass", identity, error)
+            unknown = RequestError(reason, code="environment.unknown-bypass", source=page.source)
+            yield build_gap("environment.administrators_bypass", identity, unknown)
         yield identity, msgspec.structs.replace(environment, unrestricted=unrestricted, refs=refs)
 
 

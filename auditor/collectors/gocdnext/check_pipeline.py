@@ -43,11 +43,9 @@ def _check_names(pipeline: Pipeline) -> Iterator[Diagnostic]:
     ):
         if value not in allowed:
             yield Diagnostic("invalid-value", f"`{field}` must be one of {', '.join(allowed)}", pipeline.at)
-    yield from (
-        _invalid_value(stage, "is a reserved stage name", "reserved-name")
-        for stage in pipeline.stages
-        if stage.text == NOTIFICATION_STAGE
-    )
+    for stage in pipeline.stages:
+        if stage.text == NOTIFICATION_STAGE:
+            yield _invalid_value(stage, "is a reserved stage name", "reserved-name")
 
 
 def _invalid_value(text: Text, problem: str, code: str = "invalid-value") -> Diagnostic:
@@ -58,11 +56,9 @@ def _invalid_value(text: Text, problem: str, code: str = "invalid-value") -> Dia
 def _check_when(when: Node | None) -> Iterator[Diagnostic]:
     if when is None:
         return
-    yield from (
-        _invalid_value(event, f"is not a valid event; use {', '.join(EVENTS)}")
-        for event in read_texts(when.get("event"))
-        if event.text not in EVENTS
-    )
+    for event in read_texts(when.get("event")):
+        if event.text not in EVENTS:
+            yield _invalid_value(event, f"is not a valid event; use {', '.join(EVENTS)}")
     status = when.get("status")
     if read_texts(status) and status is not None:
         yield Diagnostic("not-implemented", "`when.status` is not supported", position_of(status))
@@ -106,11 +102,9 @@ def _check_materials(root: Node, pipeline: Pipeline) -> Iterator[Diagnostic]:
                 "invalid-material", "a material must be one of git, upstream, cron, manual", position_of(node)
             )
     for declared in pipeline.materials:
-        yield from (
-            _invalid_value(event, f"is not a valid event of a git material; use {', '.join(GIT_EVENTS)}")
-            for event in declared.on
-            if event.text not in GIT_EVENTS
-        )
+        for event in declared.on:
+            if event.text not in GIT_EVENTS:
+                yield _invalid_value(event, f"is not a valid event of a git material; use {', '.join(GIT_EVENTS)}")
         interval = declared.fields.get("poll_interval")
         if interval is not None and interval.text.strip():
             seconds = scalars.duration(interval.text.strip())
@@ -134,11 +128,9 @@ def _check_services(services: Node | None) -> Iterator[Diagnostic]:
         entries = non_null_items(tolerations)
         if len(entries) > _MAX_SELECTORS and tolerations is not None:
             yield Diagnostic("too-many", f"more than {_MAX_SELECTORS} tolerations", position_of(tolerations))
-        yield from (
-            Diagnostic("invalid-value", problem, position_of(entry))
-            for entry in entries
-            if (problem := _find_toleration_error(entry))
-        )
+        for entry in entries:
+            if problem := _find_toleration_error(entry):
+                yield Diagnostic("invalid-value", problem, position_of(entry))
 
 
 def _find_toleration_error(node: Node) -> str:
@@ -148,11 +140,8 @@ def _find_toleration_error(node: Node) -> str:
         return "a toleration has an invalid operator or effect"
     if operator == "Exists" and value:
         return "a toleration with the operator Exists cannot have a value"
-    if (
-        (not key and operator != "Exists")
-        or (key and not _LABEL_KEY.fullmatch(key))
-        or not _LABEL_VALUE.fullmatch(value)
-    ):
+    has_valid_key = _LABEL_KEY.fullmatch(key) if key else operator == "Exists"
+    if not (has_valid_key and _LABEL_VALUE.fullmatch(value)):
         return "a toleration has an invalid key or value"
     seconds = non_null(node.get("toleration_seconds"))
     if seconds is not None and (effect != "NoExecute" or (scalars.lenient_integer(seconds) or 0) < 0):

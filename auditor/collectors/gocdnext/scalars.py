@@ -59,11 +59,8 @@ def lenient_integer(node: Node) -> int | None:
 
 
 def _parse_integer(text: str) -> int:
-    sign, digits = (-1 if text[0] == "-" else 1), text.lstrip("+-").lower()
-    for prefix, base in (("0x", 16), ("0o", 8), ("0b", 2)):
-        if digits.startswith(prefix):
-            return sign * int(digits[2:], base)
-    return sign * int(digits, 8 if digits.startswith("0") and len(digits) > 1 else 10)
+    digits = text.lstrip("+-")
+    return int(text, 8 if digits.startswith("0") and digits.isdecimal() else 0)  # in Go, a leading 0 means octal
 
 
 def number(node: Node) -> float | None:

@@ -174,61 +174,56 @@ class ValueInputs(Struct):
         """Record the inputs of an action whose steps are not evaluated."""
         name, inputs = uses.text.partition("@")[0].lower(), {key.lower(): text for key, text in step.inputs.items()}
         values = {key: trace(text, lookup) for key, text in inputs.items()}
-        folder = self.code.resolve_path(
-            ".", values.get("path", values.get("cwd", values.get("repository", EMPTY))).text
-        )
         if name == "actions/checkout":
             self._check_out(step, uses, inputs, values)
             return
-        for key in filter(_CODE_INPUT.fullmatch, inputs):
-            texts = _list_expressions(step, key, inputs[key], name)
-            if known_actions.is_known(name) or "entrypoint" in inputs:  # GitHub itself runs an `entrypoint`
-                self._record("text", texts, lookup)
-                continue
-            reason = explain_input("unread-action", name[:120], key)
-            for text in texts:
-                self._start_script(lookup, text.at).record_unknown([trace(text, lookup)], reason)
+        self._record_code_inputs(step, name, inputs, lookup)
         others = ((key, values[key], inputs[key].at) for key in inputs if not _CODE_INPUT.fullmatch(key))
         record_action_inputs(name_action(uses), others, self.code.context)
         reader = self._start_script(lookup, uses.at)
         if _CHECKS_OUT_REQUEST.search(name):
             self.code.check_out(".", EMPTY, reader.look_up(name, "word", uses.at), uses.at, is_certain=False)
-        for key, value in values.items():
+        for key, value in values.items():  # the manifests and values that it deploys
             if _FILE_INPUT.fullmatch(key) and ("deploy" in name or "helm" in name or "ecs" in name):
                 reader.data.apply_files(value.text.split(), inputs[key].at)
             elif key in {"values", "overrides"} and ("helm" in name or "k8s" in name):
                 reader.data.record([value], inputs[key].at)
+        self._note_used_files(step, uses, name, values, lookup)
+        if name == "actions/github-script" and "script" in inputs:
+            self._run_other_language(step, inputs["script"].text, self._start_script(lookup, uses.at), lookup)
+        elif step.id and (outputs := _guess_outputs(name, values, reader, uses.at)) is not None:
+            lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: outputs}
+
+    def _record_code_inputs(self, step: Step, action: str, inputs: Mapping[str, Text], lookup: Lookup) -> None:
+        """Record the expressions in inputs such as `script`. An unknown action only possibly runs them."""
+        for key in filter(_CODE_INPUT.fullmatch, inputs):
+            texts = _list_expressions(step, key, inputs[key], action)
+            if known_actions.is_known(action) or "entrypoint" in inputs:  # GitHub itself runs an `entrypoint`
+                self._record("text", texts, lookup)
+                continue
+            reason = explain_input("unread-action", action[:120], key)
+            for text in texts:
+                self._start_script(lookup, text.at).record_unknown([trace(text, lookup)], reason)
+
+    def _note_used_files(self, step: Step, uses: Text, name: str, values: Mapping[str, Traced], lookup: Lookup) -> None:
+        """Record which checked-out files an action commits, reads or runs, according to its name and inputs."""
         if _COMMITS.search(name):
-            self.code.note_commit(folder)
+            folder = values.get("path", values.get("cwd", values.get("repository", EMPTY)))
+            self.code.note_commit(self.code.resolve_path(".", folder.text))
+        if _is_passive(name):
+            self.code.note_command(None, ())
+            return
         words = [uses.text, *(word for value in values.values() for word in value.text.split()[:50])]
-        is_passive = _COMMITS.search(name) or (_RUNS_NO_FILES.search(name) and not name.startswith("."))
-        paths = () if is_passive else (self.code.resolve_path(".", word) for word in words)
-        self.code.note_command(None if is_passive else ".", paths)
+        self.code.note_command(".", (self.code.resolve_path(".", word) for word in words))
         if name == "actions/github-script":
             for path in _LOADED.findall(values.get("script", EMPTY).text):
                 self.code.note_run("node", [path], ".", uses.at)
-        elif not (is_passive or _READS_FILES.search(name)):
-            builds = name.startswith(".") or _BUILDS.search(name) or any(map(_CODE_INPUT.fullmatch, inputs))
+        elif not _READS_FILES.search(name):
+            builds = name.startswith(".") or _BUILDS.search(name) or any(map(_CODE_INPUT.fullmatch, values))
             has_access = list_token_writes(lookup.node) or available_secrets(step, lookup) - {AUTOMATIC}
-            folder = values.get("working-directory", plain(".")).text
+            folder = values.get("working-directory", plain("."))
             # Only a job with access reports an unknown result, so the actions of other jobs count as builds.
-            self.code.note_run("", words[1:], folder, uses.at, builds=bool(builds or not has_access))
-        if name == "actions/github-script" and "script" in inputs:
-            self._run_other_language(step, inputs["script"].text, self._start_script(lookup, uses.at), lookup)
-        elif step.id and _PARSES_ISSUE.search(name):
-            body = values.get("body", values.get("issue-body")) or reader.look_up(".issue.body", "lines", uses.at)
-            lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: derive([body])}
-        elif step.id and (not name.startswith(_CLEANS_OUTPUTS) or "inference" in name):
-            reason = explain_input("action-outputs", name[:120])
-            origins = [
-                origin for value in values.values() for origin in value.free_texts if origin.origin != "variable"
-            ]
-            is_release = not origins and _RELEASES.search(name)  # it tags or commits what the run has checked out
-            doubts = [replace(origin, origin="unknown", source=reason) for origin in origins]
-            if not doubts and (_READS_EVENT.search(name) or not (is_passive or known_actions.is_known(name))):
-                doubts = doubt_output([reader.look_up("github.event", "line", uses.at)], name)
-            unknown = chosen(*doubts)
-            lookup.traced[step_outputs_key(step, lookup)] = {ANY_NAME: own_ref() if is_release else unknown}
+            self.code.note_run("", words[1:], folder.text, uses.at, builds=bool(builds or not has_access))
 
     def _check_out(self, step: Step, uses: Text, inputs: Mapping[str, Text], values: Mapping[str, Traced]) -> None:
         folder = self.code.resolve_path(".", values.get("path", EMPTY).text)
@@ -307,6 +302,28 @@ class ValueInputs(Struct):
         return ScriptInputs(
             code=self.code, read_variable=read_variable, look_up=look_up, locate=lambda _: at, files=self._files
         )
+
+
+def _is_passive(action: str) -> bool:
+    """Return whether the name of an action shows that it runs no checked-out files."""
+    return bool(_COMMITS.search(action) or (_RUNS_NO_FILES.search(action) and not action.startswith(".")))
+
+
+def _guess_outputs(action: str, values: Mapping[str, Traced], reader: ScriptInputs, at: At) -> Traced | None:
+    """Return what the outputs of an action can contain. None for publishers whose actions return no text of others."""
+    if _PARSES_ISSUE.search(action):
+        body = values.get("body", values.get("issue-body"))
+        return derive([body or reader.look_up(".issue.body", "lines", at)])
+    if action.startswith(_CLEANS_OUTPUTS) and "inference" not in action:
+        return None
+    if origins := [origin for value in values.values() for origin in value.free_texts if origin.origin != "variable"]:
+        reason = explain_input("action-outputs", action[:120])
+        return chosen(*(replace(origin, origin="unknown", source=reason) for origin in origins))
+    if _RELEASES.search(action):  # it tags or commits what the run has checked out
+        return own_ref()
+    if _READS_EVENT.search(action) or not (_is_passive(action) or known_actions.is_known(action)):
+        return chosen(*doubt_output([reader.look_up("github.event", "line", at)], action))
+    return chosen()
 
 
 def _list_expressions(step: Step, key: str, text: Text, action: str) -> Iterator[Text]:

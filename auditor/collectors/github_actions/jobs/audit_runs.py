@@ -51,7 +51,7 @@ def _list_runs(job: AnalyzedJob, whole: JobGraph, event: Event) -> Iterator[Audi
     why = explain_filters(event, graph.run.default_branch) if for_requests else ""
     why = why or _explain_conditions(job, graph)
     pause = count_longest_pause(event.trigger.crons) if event.trigger.crons else UNSET
-    check, needs = name_check(job), [f"`needs: {name}`" for name in sorted(graph.stopping_jobs(node.id))]
+    check, needs = name_check(job.node), [f"`needs: {name}`" for name in sorted(graph.stopping_jobs(node.id))]
     checkouts = list(_list_other_commits(node.job.steps, event)) if for_requests else []
     for step in job.actions.audits:
         reason = step.why or why

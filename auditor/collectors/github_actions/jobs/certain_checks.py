@@ -4,6 +4,7 @@ from fnmatch import fnmatchcase
 
 from msgspec.structs import replace
 
+from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.events.events import Event
 from auditor.collectors.github_actions.events.pipelines import Pipeline
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob
@@ -19,7 +20,9 @@ def list_certain_checks(pipelines: list[tuple[str, Pipeline, list[AnalyzedJob]]]
         for event in filter(starts_for_requests, pipeline.events):
             if not explain_filters(event, pipeline.graph.run.default_branch):
                 graph = select_runs(pipeline.graph, event)
-                names.update(name_check(job) for job in jobs if _has_fixed_name(job) and not explain_skip(job, graph))
+                names.update(
+                    name_check(job.node) for job in jobs if _has_fixed_name(job) and not explain_skip(job, graph)
+                )
     return sorted(names)
 
 
@@ -30,17 +33,16 @@ def find_path_filter(pipelines: list[tuple[str, Pipeline, list[AnalyzedJob]]]) -
     return triggers[0].at if triggers and is_filtered else None
 
 
-def name_check(job: AnalyzedJob) -> str:
-    """Return the name of the status check of a job, without the values of a matrix."""
-    return " / ".join(
-        each.job.name.text if each.job.name is not None else each.job.id for each in reversed(job.node.chain)
-    )
+def name_check(node: JobNode) -> str:
+    """Return the name of the status check of a job, such as `CI / Test`: with its callers, without its matrix."""
+    jobs = [part.job for part in reversed(node.chain)]
+    return " / ".join(job.id if job.name is None else job.name.text for job in jobs)
 
 
 def _has_fixed_name(job: AnalyzedJob) -> bool:
     """Return whether GitHub reports exactly `name_check`. A call reports only the checks of the called jobs."""
     has_matrix = any(each.job.matrix is not None for each in job.node.chain)
-    return not (has_matrix or job.node.job.uses or "${{" in name_check(job))
+    return not (has_matrix or job.node.job.uses or "${{" in name_check(job.node))
 
 
 def select_runs(whole: JobGraph, event: Event) -> JobGraph:

@@ -39,7 +39,6 @@ from auditor.analysis.steps.images.repository_images import PushedImages
 from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, list_unread, without_requests
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.calls.calls import UNUSED_FIELDS, call_facts, find_other_workflow
-from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.calls.received_images import list_received_images
 from auditor.collectors.github_actions.credentials.application_keys import mark_application_keys
 from auditor.collectors.github_actions.credentials.authentication import find_authentication
@@ -63,6 +62,7 @@ from auditor.collectors.github_actions.inputs.value_inputs import (
     uses_request,
 )
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
+from auditor.collectors.github_actions.jobs.certain_checks import name_check
 from auditor.collectors.github_actions.jobs.earlier_jobs import EarlierJobs
 from auditor.collectors.github_actions.jobs.job_gates import find_gates, is_preview_job
 from auditor.collectors.github_actions.jobs.job_results import list_ignored_failures
@@ -325,7 +325,7 @@ def _add_details(
     tolerated = graph.preceding_jobs(node.id) - graph.stopping_jobs(node.id)
     return replace(
         add_subjects(fact, node, pipeline.events),
-        check=_name_status_check(node),
+        check=name_check(node),
         has_dispatched_request=has_dispatched_request(actions.inputs) or UNSET,
         has_upstream_files=job.reader.has_upstream_files or UNSET,
         excludes_forks=node.id not in graph.running_jobs(replace(graph.run, outsider=Outsider())),
@@ -354,12 +354,6 @@ def _add_details(
         chained_roles=list_chained_roles([*actions.logins, *job.reader.credentials.script_logins]) or UNSET,
         dispatch_targets=_list_dispatch_targets(job, repository) or UNSET,
     )
-
-
-def _name_status_check(node: JobNode) -> str:
-    """Return the name of a job's status check, which starts with the names of its callers: `CI / Test`."""
-    jobs = [part.job for part in reversed(node.chain)]
-    return " / ".join(job.id if job.name is None else job.name.text for job in jobs)
 
 
 def _list_job_ids(node_ids: Iterable[str], earlier_jobs: EarlierJobs) -> list[str]:

@@ -103,10 +103,9 @@ class ChartReferences:
                 by_path, by_name, by_glob = patterns[path]
                 is_distinct = self._folder_names[path.name] == 1 or (deploys and file.parent == path.parent)
                 is_open = not is_inside and file not in self._understood
-                if (any(name in data for name in names[path]) and by_path.search(data)) or (
-                    is_open
-                    and ((may_list and is_distinct and by_name.search(data)) or (deploys and by_glob.search(data)))
-                ):
+                has_path = any(name in data for name in names[path]) and by_path.search(data)
+                has_name = is_open and may_list and is_distinct and by_name.search(data)
+                if has_path or has_name or (is_open and deploys and by_glob.search(data)):
                     found.add(path)
             return found
 

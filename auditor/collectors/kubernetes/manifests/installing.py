@@ -68,32 +68,21 @@ def expand_charts(manifests: Manifests, context: CollectContext) -> list[Object]
         created = [replace(inner, unlisted=inner.unlisted or obj.unlisted, clusters=clusters) for inner in created]
         manifests.objects[count:] = created
         manifests.running += [inner for inner in created if inner.kind in CHARTS]
+    # A chart that no release installs counts with its default values.
     installed = {(release.path, engine) for engine, release, _ in installed_charts if release.path}
     for obj in manifests.objects:
-        if obj.kind == CHART:
-            folder = (context.root / obj.document.uri).parent.absolute()
-            if folder not in {path for path, *_ in rendered}:
-                values = Values(build_node({}, obj.node), whole=True)
-                created = rendered_objects(Release(obj), folder, values, manifests, context)
-                created = [
-                    inner if inner.kind in CHARTS else replace(inner, clusters=obj.clusters) for inner in created
-                ]
-                manifests.objects += created
-                manifests.running += [inner for inner in created if inner.kind in CHARTS]
-                manifests.installations += [
-                    (name, inner)
-                    for inner in created
-                    for release in releases(inner, created)
-                    if chart_folder(release, context) is None and (name := _find_remote_controller(release))
-                ]
-            installed_charts += [
-                dependency
-                for dependency in _dependency_charts(Release(obj), folder, layers, manifests)
-                if (dependency[1].path, dependency[0]) not in installed
-            ]
+        if obj.kind != CHART:
+            continue
+        folder = (context.root / obj.document.uri).parent.absolute()
+        if folder not in {path for path, *_ in rendered}:
+            _add_default_rendering(obj, folder, manifests, context)
+        for engine, release, values in _dependency_charts(Release(obj), folder, layers, manifests):
+            if (release.path, engine) not in installed:
+                installed_charts.append((engine, release, values))
     created_releases = [
         obj for obj in manifests.objects[written:] if obj.kind in CHARTS and not (obj.altered or obj.other_environment)
     ]
+    # Replace the releases of admission controllers.
     manifests.installations += [(name, release.object) for name, release, _ in installed_charts]
     installed_charts = [chart for chart in installed_charts if chart[0] in ENGINES]
     done = {id(release.object) for _, release, _ in installed_charts}
@@ -101,6 +90,19 @@ def expand_charts(manifests: Manifests, context: CollectContext) -> list[Object]
     for engine, release, values in installed_charts:
         manifests.objects += _objects(engine, release, values)
     return created_releases
+
+
+def _add_default_rendering(chart: Object, folder: Path, manifests: Manifests, context: CollectContext) -> None:
+    """Add the objects that a chart renders with its default values, and the controllers that they install."""
+    values = Values(build_node({}, chart.node), whole=True)
+    rendered = rendered_objects(Release(chart), folder, values, manifests, context)
+    created = [obj if obj.kind in CHARTS else replace(obj, clusters=chart.clusters) for obj in rendered]
+    manifests.objects += created
+    manifests.running += [obj for obj in created if obj.kind in CHARTS]
+    for obj in created:
+        for release in releases(obj, created):
+            if chart_folder(release, context) is None and (name := _find_remote_controller(release)):
+                manifests.installations.append((name, obj))
 
 
 def _find_clusters(obj: Object, folder: Path | None, context: CollectContext) -> Clusters:
