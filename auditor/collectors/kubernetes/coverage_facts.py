@@ -322,11 +322,8 @@ class CoverageFacts:
                 except TooComplex:
                     return None, "", "the image patterns are too numerous or too long to compare"
                 if admitted is None:
-                    return (
-                        None,
-                        "",
-                        f"it is unknown which images are verified in namespace `{view.name}`, or which are exempt",
-                    )
+                    doubt = f"it is unknown which images are verified in namespace `{view.name}`, or which are exempt"
+                    return None, "", doubt
                 if admitted:
                     past.append(f"{self.cluster}/{view.name}|{pattern}")
         return past, exemption.description if past else "", ""

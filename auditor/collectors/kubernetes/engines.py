@@ -32,7 +32,10 @@ _IMAGES = {
 
 def unsupported_controller(group: str, kind: str, node: Node) -> str:
     """Return the unsupported admission controller whose policy verifies images, "" for other objects."""
-    if group == "policies.kubewarden.io" and re.fullmatch(r"(?:Cluster)?AdmissionPolicy(?:Group)?", kind):
+    if group == "policies.kubewarden.io" and kind.removeprefix("Cluster") in {
+        "AdmissionPolicy",
+        "AdmissionPolicyGroup",
+    }:
         return "Kubewarden" if "verify-image" in node.raw_text_at("spec", "module") else ""
     return _NOT_JUDGED.get(group, "")
 

@@ -145,5 +145,6 @@ def _build_entry(
     if way in {"push", "force push"}:  # a pull request whose commits are pushed counts as merged, too
         pull = None
     title = commit_history.titles.get(commit) if len(commit_history.parents.get(commit, ())) < 2 else None
-    title, at = title or (pull.value["title"] if pull else None), update.at if pull is None else pull.at
+    title = title or (pull.value["title"] if pull else None)
+    at = update.at if pull is None else pull.at
     return Entry(commit, update.when, update.actor, at, way, reason, pull, title)

@@ -51,7 +51,8 @@ def configured_exemptions(identity: str, kyverno: Kyverno, gvk: GroupVersionKind
         for text in dict.fromkeys(_FILTER.findall(setting[0])):
             if (takes := _filter_exemption(text, gvk)) is not None:
                 how = f"Kyverno ignores {gvk.kind}s because of the resource filter `[{text}]`"
-                part, at = join_id(identity, f"resourceFilters [{text}]"), _line(settings, setting[1], f"[{text}]")
+                part = join_id(identity, f"resourceFilters [{text}]")
+                at = _line(settings, setting[1], f"[{text}]")
                 yield PossibleExemption(part, "resourceFilters", at, how, takes)
     for key, account_type in _EXCLUDED.items():
         if (setting := kyverno.setting(key)) is None:
@@ -77,7 +78,8 @@ def default_exemptions(
         takes = _filter_exemption(text := f"*/*,{name},*", gvk)
         if takes is not None and any(match_names([name], view) for view in views):
             how = f"Kyverno ignores {gvk.kind}s because of the default resource filter `[{text}]`"
-            part, in_force = join_id(cluster, f"resourceFilters [{text}]"), True if kyverno.installer is None else None
+            part = join_id(cluster, f"resourceFilters [{text}]")
+            in_force = True if kyverno.installer is None else None
             yield PossibleExemption(part, "resourceFilters", at, how, takes, in_force=in_force)
 
 
@@ -132,7 +134,8 @@ def _selectors(identity: str, kyverno: Kyverno, settings: Object, gvk: GroupVers
         for part in node.items or (node,):
             yield from _selector_exemptions(part, join_id(identity, "webhooks"), "webhooks", at, gvk)
     if (setting := kyverno.setting("matchConditions")) and (node := parse_json(setting[0])) and node.items:
-        at, conditions, key = settings.at(setting[1]), list(items(node)), "matchConditions"
+        key = "matchConditions"
+        at, conditions = settings.at(setting[1]), list(items(node))
         how = f"Kyverno does not receive {gvk.kind}s that do not meet its match conditions"
         takes = _only_for_rules(exempt_unless_met(conditions, at, gvk))
         yield PossibleExemption(join_id(identity, key), key, at, how, takes, selects=name_conditions(conditions))
@@ -201,7 +204,8 @@ def webhook_exemptions(
         conditions = list(items(webhook, "matchConditions")) if "matchConditions" in entries else []
         if conditions:
             how = f"Kyverno does not receive {gvk.kind}s that do not meet the match conditions of its webhook"
-            key, takes, selects = "matchConditions", exempt_unless_met(conditions, at, gvk), name_conditions(conditions)
+            key = "matchConditions"
+            takes, selects = exempt_unless_met(conditions, at, gvk), name_conditions(conditions)
             exemptions.append(PossibleExemption(f"{part}.{key}", f"webhook.{key}", at, how, takes, selects=selects))
         for exemption in exemptions:
             yield msgspec.structs.replace(exemption, applies_to=_limit_to_policies(exemption.applies_to, webhook, obj))

@@ -149,10 +149,7 @@ def _fact(
         ("references", fields["references"], "a variable or an expression selects which images are verified", ""),
     ):
         if value is None:
-            kind, line, hint_type = (
-                f"required_attestation.{name}",
-                fields["at"].line,
-                of.object.hint_type if hint else UNSET,
-            )
+            kind, line = f"required_attestation.{name}", fields["at"].line
+            hint_type = of.object.hint_type if hint else UNSET
             yield doubt_gap(kind, identity, reason, source=source, line=line, hint=hint, hint_type=hint_type)
     yield identity, RequiredAttestation(reaches_production=reaches_production, **fields)
