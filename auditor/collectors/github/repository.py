@@ -51,23 +51,25 @@ class GithubRepository:
     """Whether its files are read as well."""
 
     # The steps of the collector fill these fields for later steps.
-    deploying_branches: set[str] = field(default_factory=set)
+    deploying_branches: set[str] = field(default_factory=set, init=False)
     """The names and patterns of the branches that environments allow."""
-    protected: set[str] = field(default_factory=set)
+    protected: set[str] = field(default_factory=set, init=False)
     """The production branches with classic protection, from the rules."""
-    rule_locations: dict[str, At] = field(default_factory=dict)
+    rule_locations: dict[str, At] = field(default_factory=dict, init=False)
     """Production branch -> the location of GitHub's list of its rules."""
-    listed_actors: dict[str, str] = field(default_factory=dict)
+    listed_actors: dict[str, str] = field(default_factory=dict, init=False)
     """The actors in bypass lists and push restrictions, each with its name if the response contains it."""
-    branch_commits: dict[str, set[str]] = field(default_factory=dict)
+    branch_commits: dict[str, set[str]] = field(default_factory=dict, init=False)
     """Production branch -> commits that it is known to contain, from its history."""
-    merge_times: dict[tuple[str, str], str] = field(default_factory=dict)
+    merge_times: dict[tuple[str, str], str] = field(default_factory=dict, init=False)
     """(production branch, commit) -> since when the branch contains it. Empty unless a merge commit added it."""
-    pushes_by_account: dict[tuple[str, bool], list[tuple[str, str]] | RequestError] = field(default_factory=dict)
+    pushes_by_account: dict[tuple[str, bool], list[tuple[str, str]] | RequestError] = field(
+        default_factory=dict, init=False
+    )
     """The pushes that were looked up to prove the write access of reviewers."""
-    _page_sizes: dict[str, int] = field(default_factory=dict)
+    _page_sizes: dict[str, int] = field(default_factory=dict, init=False)
     """Query -> the number of entries per request, if GitHub did not respond to the original number."""
-    _results: dict[str, Any] = field(default_factory=dict)
+    _results: dict[str, Any] = field(default_factory=dict, init=False)
 
     @property
     def path(self) -> str:
