@@ -31,16 +31,6 @@ def live_location(source: Source, object_id: str = "") -> str:
     return _kubernetes(source.uri, object_id)
 
 
-def name_object(source: Source, object_id: str) -> str:
-    """Return `Deployment prod/pay in cluster production`. Returns an empty string for anything but such an object."""
-    request = _KUBERNETES.fullmatch(source.uri)
-    if request is None or not object_id:
-        return ""
-    within = object_id.removeprefix(f"{request['cluster']}/")
-    *namespace, kind, name = ["", *(name_delivery(within) or within).split("/")]
-    return f"{kind} {'/'.join([*namespace[1:], name])} in cluster {request['cluster']}".lstrip()
-
-
 def _kubernetes(uri: str, object_id: str) -> str:
     """Return `kubectl get deployment pay -n prod`. Without an object, return the command that lists all objects of this
     kind."""

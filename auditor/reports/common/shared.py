@@ -8,6 +8,8 @@ from collections.abc import Collection, Mapping
 from urllib.parse import quote
 
 from auditor.model.control import SEVERITIES, Aspect, Severity, Status
+from auditor.model.facts.deliveries import name_delivery
+from auditor.model.ids import container_of
 from auditor.model.place import At, Source
 from auditor.model.record import ORGANIZATION, Record
 from auditor.model.report import (
@@ -208,9 +210,17 @@ def location(report: Report, finding: Finding) -> str:
 
 def name_location(report: Report, finding: Finding) -> str:
     """Return `location`, but name an object of a cluster instead of the command that shows it."""
-    source = report.sources.get(finding.at.source)
-    name = locations.name_object(source, finding.object_id) if source and not page_url(report, finding.at) else ""
-    return one_line(name) or location(report, finding) or "the audit"
+    return name_object(report, finding) or location(report, finding) or "the whole audit"
+
+
+def name_object(report: Report, finding: Finding) -> str:
+    """Return `Deployment prod/pay in cluster production`. Returns an empty string unless a finding has such an object."""
+    if not finding.object_id:
+        return ""
+    cluster = container_of(finding.object_id, report.containers)
+    within = finding.object_id.removeprefix(f"{cluster}/")
+    *namespace, kind, name = (name_delivery(within) or within).split("/")
+    return one_line(f"{kind} {'/'.join([*namespace, name])} in cluster {cluster}")
 
 
 def evidence_location(report: Report, at: At, object_id: str = "") -> str:

@@ -9,8 +9,6 @@ import msgspec
 from markupsafe import Markup, escape
 
 from auditor.model.control import SEVERITIES
-from auditor.model.facts.deliveries import name_delivery
-from auditor.model.ids import container_of
 from auditor.model.place import At
 from auditor.model.record import Record
 from auditor.model.report import Finding, Report, Result, WaiverLine
@@ -222,17 +220,9 @@ def locate(report: Report, result: Result, finding: Finding) -> FindingGroup:
         place=shared.location(report, finding),
         page=shared.page_url(report, at) or shared.checkout_url(report, at, result.container),
         key=key,
-        object_name=_name_object(report, finding.object_id) if finding.object_id else "",
+        object_name=shared.name_object(report, finding),
         live=live,
     )
-
-
-def _name_object(report: Report, identity: str) -> str:
-    """Return `Deployment prod/pay in cluster production` for the ID of a Kubernetes object."""
-    cluster = container_of(identity, report.containers)
-    within = identity.removeprefix(f"{cluster}/")
-    *namespace, kind, name = (name_delivery(within) or within).split("/")
-    return one_line(f"{kind} {'/'.join([*namespace, name])} in cluster {cluster}")
 
 
 def list_repository_urls(report: Report) -> dict[str, str]:

@@ -162,7 +162,7 @@ def test_text_to_paste_can_be_copied(browser: Any, tmp_path: Path) -> None:
     report = minimal.make([minimal.result("branches.no_bypass", "fail", findings=[finding])])
     path.write_text(html.render(report), encoding="utf-8")
     with Page(browser, path, permissions=["clipboard-read", "clipboard-write"]) as page:
-        page.page.get_by_role("button", name="Copy").click()
+        page.page.locator("#fixes").get_by_role("button", name="Copy").click()
         page.page.get_by_role("button", name="Copied").wait_for()
         assert page.evaluate("navigator.clipboard.readText()") == "a:\n  b: c\n"
 

@@ -124,12 +124,12 @@ def test_back_button_restores_the_view_and_the_focus(tab, url, problems):
     tab.wait_for(":focus .number", str(problem.number))
     assert tab.texts(BANNER) == [banner]
     tab.click(".toc a[href='#readiness']")
-    tab.wait_for("#h-readiness", "1 of ")
+    tab.wait_for("#h-readiness", "Services: 1 of ")
     tab.back()
     tab.wait_for(BANNER, banner)
     tab.back()
     tab.back()
-    tab.wait_for("#h-readiness", "1 of ")
+    tab.wait_for("#h-readiness", "Services: 1 of ")
     assert tab.run(FOCUS) == "A pay"
 
 
