@@ -1,4 +1,7 @@
-"""Determine whether one unknown command or action deploys or may do so, from its credentials and its purpose."""
+"""Determine whether one unknown command or action deploys or may do so, from its credentials and its purpose.
+
+A command has one of three ratings: it deploys, it may deploy (which becomes a question), or it is irrelevant (None).
+"""
 
 import re
 from typing import NamedTuple
@@ -58,6 +61,7 @@ DEPLOY_ACTION = re.compile(r"\./\S+/deploy|[\w.-]+/[\w./-]*(?<![a-z])deploy@\S+"
 _SELECTED_STAGE = re.compile(r"(?<!\S)--(?:env|environment|namespace|stack|stage)[ =]([\w./-]*)")
 """The literal start of the name that an option selects."""
 RUNNER = "the access of its runner"
+_GITHUB_TOKEN = "a token for GitHub"  # noqa: S105 - a description
 
 
 class UnreadStep(NamedTuple):
@@ -68,6 +72,19 @@ class UnreadStep(NamedTuple):
     """The secrets with which it may deploy, the most likely first. "" stands for access without a secret."""
     deploys: bool
     """Whether it deploys. Otherwise, this is an open question."""
+
+
+class _Purpose(NamedTuple):
+    """What a command and the names around it show."""
+
+    is_named: bool
+    """Whether it is named like a deployment."""
+    is_in_deployment: bool
+    """Whether its job is a deployment."""
+    is_other_work: bool
+    """Whether the command or a name around it suggests other work."""
+    shows_other_work: bool
+    """Whether the command itself shows other work, which is stronger evidence than a name."""
 
 
 def _prepares_image(effect: UnknownCommand, job: JobSigns) -> bool:
@@ -92,69 +109,118 @@ def _removes_other_stage(effect: UnknownCommand, job: JobSigns) -> bool:
 
 def rate_command(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
     """Return an unknown command if it deploys or may do so."""
-    context, clues = job.context, job.clues(effect.at)
-    secrets = [name for name in sorted(clues.credentials - job.git_credentials) if context.may_deploy_with(name)]
-    declared = [name for name in secrets if name in context.production_secrets]
-    credentials = (
-        declared or context.login_credentials() or list(filter(context.is_for_infrastructure, secrets)) or secrets
-    )
-    may_log_in = job.has_identity and bool(context.environment) and ACTION.fullmatch(effect.command) is not None
-    credentials = credentials or ([""] if context.identity_tokens or may_log_in else [])
     if effect.runs == "push" or reads_state(effect.command):
         return None
+    credentials, declared = _list_credentials(effect, job)
     is_named = is_named_deployment(effect, job)
     if _prepares_image(effect, job) and not (is_named or effect.runs or declared or targets_production(effect, job)):
         return None
-    shows_other_work = runs_other_work(effect.command, is_named=is_named) or writes_file(clues)
-    is_other_work = shows_other_work or (not is_named and _is_explained(effect, job))
-    is_in_deployment = is_deployment_job(job) or (job.has_own_runner and is_titled_deployment(effect, job))
-    is_pages = _PAGES.search(effect.command) is not None
+
+    # The token of the workflow is enough to publish to GitHub Pages or to push a branch.
     if not credentials and _is_live_site(effect, job):
-        tokens = sorted(name for name in clues.credentials if is_confidential(name) and is_for_git_host(name))
-        return UnreadStep(effect, tokens or [""], True)
-    if (is_pages and not credentials) or effect.command.startswith(BRANCH_PUSH):  # the workflow's token is enough
-        is_possible = job.is_releasing and not job.is_for_documentation and not job.is_elsewhere(effect.at)
-        is_certain = is_in_deployment and not is_pages and job.find_stage(effect.at) == "production"
-        return UnreadStep(effect, ["" if is_certain else "a token for GitHub"], is_certain) if is_possible else None
-    if job.has_own_runner and job.is_releasing and SERVES.search(" ".join([effect.command, *clues.arguments])):
-        is_named, is_other_work = True, False
-        is_in_deployment = is_in_deployment or not job.is_for_other_work
-    if not credentials and is_other_work:
-        return None
+        tokens = [name for name in job.clues(effect.at).credentials if is_confidential(name) and is_for_git_host(name)]
+        return UnreadStep(effect, sorted(tokens) or [""], True)
+    if (_PAGES.search(effect.command) and not credentials) or effect.command.startswith(BRANCH_PUSH):
+        return _rate_push(effect, job)
+
+    purpose = _read_purpose(effect, job, is_named=is_named)
     if not credentials:
-        return _rate_without_key(effect, job, is_named=is_named, is_in_deployment=is_in_deployment)
+        return None if purpose.is_other_work else _rate_without_key(effect, job, purpose)
     if effect.runs == "deployment":  # another system deploys, and may have its own approval gate
         return None if job.is_elsewhere(effect.at) else UnreadStep(effect, credentials, False)
+    if not purpose.is_other_work and (step := _rate_likely_deployment(effect, job, purpose, credentials, declared)):
+        return step
+    return UnreadStep(effect, credentials, False) if _may_deploy(effect, job, purpose, credentials, declared) else None
+
+
+def _list_credentials(effect: UnknownCommand, job: JobSigns) -> tuple[list[str], list[str]]:
+    """Return the most likely credentials of a command, and its secrets that are declared for production."""
+    context = job.context
+    secrets = list(filter(context.may_deploy_with, sorted(job.clues(effect.at).credentials - job.git_credentials)))
+    declared = [name for name in secrets if name in context.production_secrets]
+    likely = declared or context.login_credentials() or list(filter(context.is_for_infrastructure, secrets)) or secrets
+    may_log_in = job.has_identity and bool(context.environment) and ACTION.fullmatch(effect.command) is not None
+    return likely or ([""] if context.identity_tokens or may_log_in else []), declared
+
+
+def _is_in_deployment(effect: UnknownCommand, job: JobSigns) -> bool:
+    return is_deployment_job(job) or (job.has_own_runner and is_titled_deployment(effect, job))
+
+
+def _read_purpose(effect: UnknownCommand, job: JobSigns, *, is_named: bool) -> _Purpose:
+    clues = job.clues(effect.at)
+    shows_other_work = runs_other_work(effect.command, is_named=is_named) or writes_file(clues)
+    is_in_deployment = _is_in_deployment(effect, job)
+    # A release that starts a server on a self-hosted runner deploys to this machine, whatever the step is called.
+    if job.has_own_runner and job.is_releasing and SERVES.search(" ".join([effect.command, *clues.arguments])):
+        return _Purpose(True, is_in_deployment or not job.is_for_other_work, False, shows_other_work)
+    is_other_work = shows_other_work or (not is_named and _is_explained(effect, job))
+    return _Purpose(is_named, is_in_deployment, is_other_work, shows_other_work)
+
+
+def _rate_push(effect: UnknownCommand, job: JobSigns) -> UnreadStep | None:
+    """Rate a push to a branch or to GitHub Pages, which another system may deploy."""
+    if not job.is_releasing or job.is_for_documentation or job.is_elsewhere(effect.at):
+        return None
+    is_production = _is_in_deployment(effect, job) and job.find_stage(effect.at) == "production"
+    if is_production and not _PAGES.search(effect.command):
+        return UnreadStep(effect, [""], True)
+    return UnreadStep(effect, [_GITHUB_TOKEN], False)
+
+
+def _rate_likely_deployment(
+    effect: UnknownCommand, job: JobSigns, purpose: _Purpose, credentials: list[str], declared: list[str]
+) -> UnreadStep | None:
+    """Rate a command whose name, job, arguments or verb suggests a deployment. Return None for other commands."""
+    is_named, is_in_deployment = purpose.is_named, purpose.is_in_deployment
     names_production = targets_production(effect, job)
-    is_typed = is_typed_command(effect) and any(map(context.is_for_infrastructure, credentials))
+    is_typed = is_typed_command(effect) and any(map(job.context.is_for_infrastructure, credentials))
     is_change = is_typed or _changes_infrastructure(effect, credentials, job)
-    if not is_other_work and (is_named or is_in_deployment or names_production or is_change):
-        is_check = _may_check_request(job) and not (is_named or names_production or is_change)
-        is_source = bool(names_production or declared) and not is_named and _may_only_read_production(effect, job)
-        is_data = not (is_in_deployment or names_production or is_change) and may_promote_data(effect, job)
-        is_suggested = names_change(effect, job) and not all(map(may_only_read, credentials))
-        is_shown = is_named or is_in_deployment or is_change or bool(declared) or is_suggested
-        return UnreadStep(effect, credentials, is_shown and not (clues.is_possible or is_check or is_source or is_data))
+    if not (is_named or is_in_deployment or names_production or is_change):
+        return None
+    # Production in the arguments is not enough, because the command may only read from it.
+    is_suggested = names_change(effect, job) and not all(map(may_only_read, credentials))
+    is_shown = is_named or is_in_deployment or is_change or bool(declared) or is_suggested
+    # Each of these other explanations leaves only a question.
+    is_check = _may_check_request(job) and not (is_named or names_production or is_change)
+    is_source = bool(names_production or declared) and not is_named and _may_only_read_production(effect, job)
+    is_data = not (is_in_deployment or names_production or is_change) and may_promote_data(effect, job)
+    is_doubtful = job.clues(effect.at).is_possible or is_check or is_source or is_data
+    return UnreadStep(effect, credentials, is_shown and not is_doubtful)
+
+
+def _may_deploy(
+    effect: UnknownCommand, job: JobSigns, purpose: _Purpose, credentials: list[str], declared: list[str]
+) -> bool:
+    """Return whether the credentials of a command justify a question, although it does not look like a deployment."""
+    context = job.context
     if _removes_other_stage(effect, job) and not any(map(context.is_for_infrastructure, declared)):
-        return None
+        return False
     if declared and "other" not in stages_of_name(context.environment) and not names_other_work(effect.command):
-        return UnreadStep(effect, credentials, False)
+        return True
     if job.is_elsewhere(effect.at):
-        return None
-    may_deploy = is_deployment_tool(effect.command.partition(" ")[0]) and not any(map(names_test, job.names[:1]))
-    if may_deploy and any(map(context.is_for_infrastructure, credentials)):
-        is_possible = True  # a name such as `build` does not explain an unknown subcommand
-    elif is_other_work:
-        is_deployment = any(names_only_deployment(name) for name in job.purpose_names)
+        return False
+    return (
+        _lacks_explanation(effect, job, purpose, credentials)
+        or (not purpose.is_other_work and _is_for_production(effect, job))
+        or (not purpose.shows_other_work and _has_production_access(effect, credentials, job))
+    )
+
+
+def _lacks_explanation(effect: UnknownCommand, job: JobSigns, purpose: _Purpose, credentials: list[str]) -> bool:
+    """Return whether the names around a command do not explain why it has these credentials."""
+    is_tool = is_deployment_tool(effect.command.partition(" ")[0]) and not any(map(names_test, job.names[:1]))
+    if is_tool and any(map(job.context.is_for_infrastructure, credentials)):
+        return True  # a name such as `build` does not explain an unknown subcommand
+    if purpose.is_other_work:
+        is_deployment = any(map(names_only_deployment, job.purpose_names))
         is_build = job.has_deploying_neighbor and names_other_work(job.names[0])
-        is_possible = is_named or (is_deployment and not (context.actions.uploads or is_build))
-    elif reaches_infrastructure(credentials, job) or effect.runs == "hidden":
-        is_possible = not any(map(names_other_work, job.explaining_names[:2])) or effect.runs == "hidden"
-    else:
-        is_possible = _is_unexplained(job)
-    is_possible = is_possible or (not is_other_work and _is_for_production(effect, job))
-    is_possible = is_possible or (not shows_other_work and _has_production_access(effect, credentials, job))
-    return UnreadStep(effect, credentials, False) if is_possible else None
+        return purpose.is_named or (is_deployment and not (job.context.actions.uploads or is_build))
+    if effect.runs == "hidden":
+        return True
+    if reaches_infrastructure(credentials, job):
+        return not any(map(names_other_work, job.explaining_names[:2]))
+    return _is_unexplained(job)
 
 
 def _is_explained(effect: UnknownCommand, job: JobSigns) -> bool:
@@ -184,42 +250,59 @@ def _may_check_request(job: JobSigns) -> bool:
     return plans and "pull_request" in job.causes and not any(map(names_deployment, job.names))
 
 
-def _rate_without_key(
-    effect: UnknownCommand, job: JobSigns, *, is_named: bool, is_in_deployment: bool
-) -> UnreadStep | None:
+def _rate_without_key(effect: UnknownCommand, job: JobSigns, purpose: _Purpose) -> UnreadStep | None:
     """Return an unknown command that may deploy, although none of its secrets is named like a key for deployments."""
     context, clues = job.context, job.clues(effect.at)
     has_session = names_deployment(effect.command) and any(each.tool == "kubectl" for each in context.actions.touches)
     has_access = job.has_own_runner or job.has_identity or has_session
-    is_titled = any(map(names_start_of_deployment, clues.titles[:1]))
-    if is_named and is_in_deployment and (has_access or (job.has_gate and clues.images)):
+    if purpose.is_named and purpose.is_in_deployment and (has_access or (job.has_gate and clues.images)):
         return UnreadStep(effect, [""], True)
     if job.is_elsewhere(effect.at) and not is_production_deployment(job):
         return None
+
+    # The URL of a deploy hook is a credential itself.
     hooks = sorted(filter(may_be_deploy_hook, clues.credentials)) if _REQUEST.search(effect.command) else []
-    if hooks and is_in_deployment and is_titled:
+    is_titled = any(map(names_start_of_deployment, clues.titles[:1]))
+    if hooks and purpose.is_in_deployment and is_titled:
         return UnreadStep(effect, hooks, not clues.is_possible)
-    secrets = [name for name in sorted(clues.credentials) if is_named and _may_be_misnamed(name, effect, job)]
-    is_aimed = (is_named and is_in_deployment) or (
-        job.named_stages == {"production"} and targets_production(effect, job)
+    secrets = _list_possible_keys(effect, job, purpose, hooks) or _list_access_without_secret(effect, job)
+    if not secrets:
+        return None
+
+    is_release = (
+        (purpose.is_named and bool(clues.images) and is_production_deployment(job))
+        or (job.is_releasing and bool(context.actions.publishes) and is_titled and targets_production(effect, job))
+        or (job.is_releasing and purpose.is_in_deployment and bool(DEPLOY_ACTION.fullmatch(effect.command)))
     )
-    if is_aimed and job.is_releasing:  # an earlier step can leave its access to this one
-        secrets = secrets or sorted(filter(context.may_deploy_with, context.secrets - job.git_credentials))
-        secrets = secrets or (["all secrets"] if job.has_all_secrets else [])
-    if is_in_deployment or (job.is_releasing and context.actions.publishes):
-        secrets = secrets or hooks
+    return UnreadStep(effect, secrets, is_release and not clues.is_possible and context.secrets.issuperset(secrets))
+
+
+def _list_possible_keys(effect: UnknownCommand, job: JobSigns, purpose: _Purpose, hooks: list[str]) -> list[str]:
+    """Return the secrets that a command may use as a key: its own, else those of its job, else its deploy hooks."""
+    context, received = job.context, sorted(job.clues(effect.at).credentials)
+    if misnamed := [name for name in received if purpose.is_named and _may_be_misnamed(name, effect, job)]:
+        return misnamed
+    names_production = job.named_stages == {"production"} and targets_production(effect, job)
+    if job.is_releasing and ((purpose.is_named and purpose.is_in_deployment) or names_production):
+        # An earlier step can leave its access to this one.
+        if keys := sorted(filter(context.may_deploy_with, context.secrets - job.git_credentials)):
+            return keys
+        if job.has_all_secrets:
+            return ["all secrets"]
+    return hooks if purpose.is_in_deployment or (job.is_releasing and context.actions.publishes) else []
+
+
+def _list_access_without_secret(effect: UnknownCommand, job: JobSigns) -> list[str]:
+    """Return the runner or the token of a job that looks like a deployment, but has no known effect."""
+    context = job.context
+    if context.actions.touches or job.hands_over:
+        return []
     is_server = job.has_own_runner and job.is_releasing
-    is_suggested = (is_server and targets_production(effect, job)) or (
-        job.is_releasing and effect.runs == "deployment" and bool(context.secrets or context.actions.logins)
-    )
-    if not (secrets or context.actions.touches or job.hands_over) and (is_suggested or is_production_deployment(job)):
-        secrets = [RUNNER if is_server else "a token for GitHub"]  # a platform can deploy what the token changes
-    is_release = is_named and bool(clues.images) and is_production_deployment(job)
-    if job.is_releasing and context.actions.publishes and is_titled:
-        is_release = is_release or targets_production(effect, job)
-    is_release = is_release or (job.is_releasing and is_in_deployment and bool(DEPLOY_ACTION.fullmatch(effect.command)))
-    is_release = is_release and not clues.is_possible
-    return UnreadStep(effect, secrets, is_release and context.secrets.issuperset(secrets)) if secrets else None
+    has_login = bool(context.secrets or context.actions.logins)
+    starts_deployment = job.is_releasing and effect.runs == "deployment" and has_login
+    if (is_server and targets_production(effect, job)) or starts_deployment or is_production_deployment(job):
+        return [RUNNER if is_server else _GITHUB_TOKEN]  # a platform can deploy what the token changes
+    return []
 
 
 def _changes_infrastructure(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> bool:

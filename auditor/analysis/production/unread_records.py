@@ -1,6 +1,7 @@
 """Record unknown commands and actions as changes of their job, or as its open question."""
 
 import re
+from functools import partial
 from typing import Any
 
 from auditor.analysis.production.named_deployments import mark_named_deployment
@@ -27,7 +28,7 @@ from auditor.analysis.vocabulary.purposes import (
     find_program,
     names_database,
 )
-from auditor.model.facts.actions import ImageSetting, Touch, Trace, UnknownCommand
+from auditor.model.facts.actions import ImageSetting, PossibleChange, Touch, Trace, UnknownCommand
 from auditor.model.place import At
 
 _APPLIES_TERRAFORM = re.compile(r"(?:terraform|tofu)[-/]apply(?:-action)?/?$")
@@ -38,51 +39,71 @@ _IDENTITY = "an OIDC token"
 
 def record_unread_steps(steps: list[UnreadStep], job: JobSigns) -> Question | None:
     """Record the deployments of unknown commands. Return the question about a command that may deploy."""
-    context = job.context
     for step in steps:
         if not step.effect.command.startswith(BRANCH_PUSH):  # Git needs no description
-            note_command_hint(step.effect, context)
+            note_command_hint(step.effect, job.context)
     if not any(step.deploys for step in steps):
         mark_named_deployment(job)
-    for effect, credentials, deploys in steps:
-        if not deploys:
-            names = [name for step in steps for name in (*list_names(step.effect, job), *step.credentials)]
-            may_deploy = any(step.effect.runs in {"hidden", "deployment"} for step in steps) or not all(
-                is_maintenance(step.effect, job)
-                or ("schedule" in job.causes and is_task(step.effect, step.credentials, job))
-                for step in steps
-            )
-            limit_question(context.actions, names, may_deploy=may_deploy)
-            if len(steps) == 1 and effect.command.startswith(BRANCH_PUSH) and not context.actions.unknown_lists:
-                job.pushed_branch = effect.command.removeprefix(BRANCH_PUSH)
-            if all(step.effect.runs != "deployment" for step in steps) and not effect.command.startswith(BRANCH_PUSH):
-                job.doubted = [step.effect.at for step in steps]
-            reason = f"{effect.message}, and the job receives {credentials[0] or _IDENTITY}"
-            return job.ask(reason, effect.at, job.clues(effect.at).hint)
-        is_change = is_maintenance(effect, job) or is_typed_command(effect) or is_task(effect, credentials, job)
-        verb = "change" if is_change else "deploy"
-        tool = TYPED_COMMAND if is_typed_command(effect) else find_program(effect.command)
-        details = _describe_platform(tool, effect, job) if verb == "deploy" else {}
-        if verb == "deploy":
-            clues = job.clues(effect.at)
-            is_cut = len(clues.variants) > 1 and len(clues.arguments) >= MAX_ARGUMENTS
-            words = [word for each in _list_own_calls(effect, clues) for word in each]
-            words = words or (effect.command.split() if is_cut else clues.arguments)
-            is_built = not clues.images and (clues.has_dockerfile or builds_image(tool, words, effect.at, context))
-            if not clues.images and effect.at in context.actions.building_scripts:
-                is_built = True
-                context.actions.possible_pushes = [at for at in context.actions.possible_pushes if at != effect.at]
-            trace = Trace(kind="unknown", text=tool)
-            manifests = ImageSetting(key="image", form="reference", trace=trace, at=effect.at)
-            images = clues.images or ([manifests] if _FOR_KUBERNETES.match(tool) else [])
-            details |= {"images": images, "builds_image": is_built}
-        count = len(context.actions.touches)
-        record_touch(context, effect.at, verb, tool, credentials=credentials[:_MAX_CREDENTIALS], unread=True, **details)
-        if verb == "deploy":
-            mark_later_probes(effect.at, context.actions)
-            if is_named_deployment(effect, job):
-                _restore_order(context.actions.touches, count, effect.at)
+    for step in steps:
+        if not step.deploys:
+            return _ask_about(step, steps, job)
+        _record_change(step.effect, step.credentials, job)
     return None
+
+
+def _ask_about(step: UnreadStep, steps: list[UnreadStep], job: JobSigns) -> Question | None:
+    """Return the question about a step that may deploy. A job has one question, which stands for all its `steps`."""
+    effect, actions = step.effect, job.context.actions
+    names = [name for each in steps for name in (*list_names(each.effect, job), *each.credentials)]
+    limit_question(actions, names, may_deploy=not all(_only_maintains(each, job) for each in steps))
+    if effect.command.startswith(BRANCH_PUSH):
+        if len(steps) == 1 and not actions.unknown_lists:
+            job.pushed_branch = effect.command.removeprefix(BRANCH_PUSH)
+    elif all(each.effect.runs != "deployment" for each in steps):
+        job.doubted = [each.effect.at for each in steps]
+    reason = f"{effect.message}, and the job receives {step.credentials[0] or _IDENTITY}"
+    return job.ask(reason, effect.at, job.clues(effect.at).hint)
+
+
+def _only_maintains(step: UnreadStep, job: JobSigns) -> bool:
+    """Return whether a step is maintenance or a scheduled task, which can change production but deploys no version."""
+    if step.effect.runs in {"hidden", "deployment"}:
+        return False
+    is_scheduled = "schedule" in job.causes
+    return is_maintenance(step.effect, job) or (is_scheduled and is_task(step.effect, step.credentials, job))
+
+
+def _record_change(effect: UnknownCommand, credentials: list[str], job: JobSigns) -> None:
+    """Record a command that certainly changes production: as a deployment, unless it is another kind of change."""
+    context, is_typed = job.context, is_typed_command(effect)
+    tool = TYPED_COMMAND if is_typed else find_program(effect.command)
+    record = partial(record_touch, context, effect.at, credentials=credentials[:_MAX_CREDENTIALS], unread=True)
+    if is_maintenance(effect, job) or is_typed or is_task(effect, credentials, job):
+        record("change", tool)
+        return
+    details = _describe_platform(tool, effect, job) | _describe_images(tool, effect, job)
+    count = len(context.actions.touches)
+    record("deploy", tool, **details)
+    mark_later_probes(effect.at, context.actions)
+    if is_named_deployment(effect, job):  # it is recorded after the known commands, but can run before them
+        _restore_order(context.actions.touches, count, effect.at)
+
+
+def _describe_images(tool: str, effect: UnknownCommand, job: JobSigns) -> dict[str, Any]:
+    """Return the images that a tool deploys, and whether it builds them itself, as arguments of `record_touch`."""
+    clues, actions = job.clues(effect.at), job.context.actions
+    if clues.images:
+        return {"images": clues.images, "builds_image": False}
+    is_cut = len(clues.variants) > 1 and len(clues.arguments) >= MAX_ARGUMENTS
+    words = [word for each in _list_own_calls(effect, clues) for word in each]
+    words = words or (effect.command.split() if is_cut else clues.arguments)
+    is_built = clues.has_dockerfile or builds_image(tool, words, effect.at, job.context)
+    if effect.at in actions.building_scripts:  # the deployment explains the build, so it is no separate push
+        is_built = True
+        actions.possible_pushes = [at for at in actions.possible_pushes if at != effect.at]
+    # A tool for Kubernetes deploys images, even if the command names none.
+    unknown = ImageSetting(key="image", form="reference", trace=Trace(kind="unknown", text=tool), at=effect.at)
+    return {"images": [unknown] if _FOR_KUBERNETES.match(tool) else [], "builds_image": is_built}
 
 
 def _restore_order(touches: list[Touch], first: int, at: At) -> None:
@@ -146,10 +167,11 @@ def limit_question(
     calls a workflow that was not read."""
     if actions.touches or "touches" in actions.unknown_lists:
         return
-    actions.possible_changes = ["change"]
-    actions.possible_changes += ["deploy"] if may_deploy else []
-    actions.possible_changes += ["images"] if may_deploy and is_call else []
-    actions.possible_changes += ["unread"] if is_call else []
-    actions.possible_changes += (
-        ["migrate"] if (may_deploy and has_all_secrets) or any(map(names_database, names)) else []
-    )
+    is_possible: dict[PossibleChange, bool] = {
+        "change": True,
+        "deploy": may_deploy,
+        "images": may_deploy and is_call,
+        "unread": is_call,
+        "migrate": (may_deploy and has_all_secrets) or any(map(names_database, names)),
+    }
+    actions.possible_changes = [change for change in is_possible if is_possible[change]]

@@ -89,35 +89,49 @@ def trace_output(name: str, arguments: Sequence[Traced], stdin: Traced, head: Tr
     if name in FILTERS:
         whole = blend([*arguments, stdin])
         return value.limit(form) if value.origins and (form := _find_limit(name, texts, value)) else whole
-    line = " ".join([name, *texts])
     if name in {"curl", "gh", "wget"} and (content := outsider_texts.download_fork(arguments)):
         return content
-    if name in {"gh", "curl"} and (_OF_REQUESTS.search(line) or _OF_RELEASES.search(line)):
-        words = [part for text in texts for part in (text.split("=", 1) if _JOINED_FILTER.match(text) else [text])]
-        filters = [after for flag in ("--jq", "-q", "--json") for text, after in pairwise(words) if text == flag]
-        form = find_form(filters[0]) if filters else "lines"
-        if _OF_RELEASES.search(line) and (form == "word" or not filters):
-            return NEWEST_TAG
-        command = " ".join(line.split()[: 3 if texts[0] != "api" and name == "gh" else 2]).split(" -")[0]
-        return look_up(f"{command} (base)" if filters and _BASE_FIELD.fullmatch(filters[0]) else command, form)
-    if name == "git":
-        if {"--name-only", "--name-status"} & set(texts) and (forks := outsider_texts.select_fork([head, value])):
-            return outsider_texts.rename(forks, "git diff", "line")
-        formats = (text for text in texts if not text.startswith("--date="))  # there, `%b` is the month
-        if {"log", "show"} & set(texts) and (fields := _MESSAGE.findall(" ".join(formats))):
-            return look_up("git log", "lines" if {"%B", "%b"} & set(fields) else "line")
-        if {"log", "show"} & set(texts) and "%h" in line.lower() and not value.origins:
-            return head
-        if not value.origins and ({"describe", "tag"} & set(texts) or "--tags" in texts):
-            return NEWEST_TAG
-        if texts[:1] == ["rev-parse"] and not texts[-1].startswith("-"):
-            return head if texts[-1].startswith("HEAD") else arguments[-1].limit("word")
-        if "--show-current" in texts:
-            return head
+    if name in {"gh", "curl"} and (response := _trace_github(name, texts, look_up)) is not None:
+        return response
+    if name == "git" and (output := _trace_git(arguments, value, head, look_up)) is not None:
+        return output
     if name in {"curl", "wget"}:  # the address determines the response
         return derive([value.limit("word"), *(word for word in arguments if word.text.startswith(CHOSEN))])
     doubts = outsider_texts.doubt_output([value], name) if _SCRIPTS.fullmatch(name) else ()
     return derive([value.limit("word"), chosen(*doubts)])
+
+
+def _trace_github(name: str, texts: list[str], look_up: LookUp) -> Traced | None:
+    """Return the response to a request for pull requests, issues or releases, None for other requests."""
+    line = " ".join([name, *texts])
+    if not (_OF_REQUESTS.search(line) or _OF_RELEASES.search(line)):
+        return None
+    words = [part for text in texts for part in (text.split("=", 1) if _JOINED_FILTER.match(text) else [text])]
+    filters = [after for flag in ("--jq", "-q", "--json") for text, after in pairwise(words) if text == flag]
+    form = find_form(filters[0]) if filters else "lines"  # without a filter, the response contains free text
+    if _OF_RELEASES.search(line) and (form == "word" or not filters):
+        return NEWEST_TAG
+    length = 3 if name == "gh" and texts[0] != "api" else 2  # `gh pr view`, but `gh api`
+    command = " ".join(line.split()[:length]).split(" -")[0]
+    return look_up(f"{command} (base)" if filters and _BASE_FIELD.fullmatch(filters[0]) else command, form)
+
+
+def _trace_git(arguments: Sequence[Traced], value: Traced, head: Traced, look_up: LookUp) -> Traced | None:
+    """Return the output of `git`, None for other subcommands than these. `value`: the origins of its input."""
+    texts = [argument.text for argument in arguments]
+    if {"--name-only", "--name-status"} & set(texts) and (forks := outsider_texts.select_fork([head, value])):
+        return outsider_texts.rename(forks, "git diff", "line")  # the author of a fork chooses its file names
+    if {"log", "show"} & set(texts):
+        formats = (text for text in texts if not text.startswith("--date="))  # there, `%b` is the month
+        if fields := _MESSAGE.findall(" ".join(formats)):
+            return look_up("git log", "lines" if {"%B", "%b"} & set(fields) else "line")
+        if any("%h" in text.lower() for text in texts) and not value.origins:
+            return head
+    if not value.origins and {"describe", "tag", "--tags"} & set(texts):
+        return NEWEST_TAG
+    if texts[:1] == ["rev-parse"] and not texts[-1].startswith("-"):
+        return head if texts[-1].startswith("HEAD") else arguments[-1].limit("word")
+    return head if "--show-current" in texts else None
 
 
 def _format(template: Traced, arguments: Sequence[Traced]) -> Traced:
