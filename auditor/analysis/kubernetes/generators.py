@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator, Mapping
+from contextlib import suppress
 from itertools import islice
 from os.path import normpath
 from pathlib import Path
@@ -143,13 +144,11 @@ def _files(git: Node, home: Path, known: Parameters) -> Iterator[Parameters]:
                     yield dict(_flatten(content)) | folder
 
 
-def _glob(home: Path, pattern: str) -> Iterator[Path]:
-    if not pattern or "{{" in pattern or ".." in pattern:
-        return iter(())
-    try:
-        return iter(list(islice(home.glob(pattern), MAX_PARAMETERS)))
-    except ValueError, NotImplementedError, OSError:
-        return iter(())
+def _glob(home: Path, pattern: str) -> list[Path]:
+    if pattern and "{{" not in pattern and ".." not in pattern:
+        with suppress(ValueError, NotImplementedError, OSError):
+            return list(islice(home.glob(pattern), MAX_PARAMETERS))
+    return []
 
 
 def _path_parameters(path: str) -> Parameters:

@@ -41,7 +41,7 @@ def _mapping(body: Body) -> Node:
         entries["values"] = _node(values, "seq", items=[_file(item) or _value(item) for item in values.items])
     for block in body.blocks:
         if block.type == "dynamic" and block.labels:
-            entries[block.labels[0]] = _open(block.body)
+            entries[block.labels[0]] = _node(block.body, "str", OPEN)
         elif (blocks := entries.setdefault(block.type, _node(block.body, "seq", items=[]))).items is not None:
             blocks.items.append(_mapping(block.body))
     return _node(body, "map", entries={name: value for name, value in entries.items() if not value.is_null})
@@ -65,7 +65,7 @@ def _value(expr: Expr) -> Node:
         return _value(expr.items[0])
     if expr.kind == "attr" and expr.value == "module" and expr.items[0].value == "path":
         return _constant(expr, ".")  # the folder of the file
-    return _open(expr)
+    return _node(expr, "str", OPEN)
 
 
 def _constant(expr: Expr, value: object) -> Node:
@@ -75,10 +75,6 @@ def _constant(expr: Expr, value: object) -> Node:
     # The location of a heredoc is its first line, that of a YAML block is the line before.
     line = expr.line - 1 if expr.column == 1 and "\n" in value else expr.line
     return Node(line, expr.column, "", "str", value, quoted=True)
-
-
-def _open(at: Expr | Body) -> Node:
-    return _node(at, "str", OPEN)
 
 
 def _node(

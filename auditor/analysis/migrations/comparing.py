@@ -157,12 +157,8 @@ def _columns(name: str, old: Table, new: Table, before: Schema, after: Schema) -
         if removed.outside and column not in old.columns and column not in new.columns:
             change = _CHANGES.get(removed.done.action.verb, "drop column")
             yield Loss(removed.done, change, f"{name}.{column}", name, outside=True)
-    renamed = {
-        number
-        for removed in new.gone.values()
-        if removed.done.action.verb == "rename column"
-        for number in removed.rows
-    }
+    renamings = (removed for removed in new.gone.values() if removed.done.action.verb == "rename column")
+    renamed = {number for removed in renamings for number in removed.rows}
     for column, state in new.columns.items():
         previous = old.columns.get(column)
         if previous is None and state.values & renamed:
@@ -188,14 +184,10 @@ def _column_losses(
     """Yield what is no longer possible with a column, at most once for each cause."""
     column = new.column
     unsure = _UNREAD_DEFAULT if column.unread_default else ""
-    if (old is None and not old_open) or (
-        old is None and new.typed is not None and new.typed.action.verb == "add column"
-    ):
-        if (
-            column.required
-            and not column.has_default
-            and (cause := _cause_of_requirement(new.required, new.default_removed)) is not None
-        ):
+    is_added = new.typed is not None and new.typed.action.verb == "add column"
+    if old is None and (is_added or not old_open):
+        cause = _cause_of_requirement(new.required, new.default_removed)
+        if column.required and not column.has_default and cause is not None:
             yield cause, "not null", unsure
         return
     if new.emptied is not None and (old is None or new.emptied is not old.emptied):
@@ -261,13 +253,8 @@ def _things(before: Schema, after: Schema) -> Iterator[Loss]:
         if key[0] not in {"table", "sequence"} and gone.outside and key not in before.things:
             action = gone.done.action
             if not _accepts_old_calls(key, None if action.open else action.columns, after):
-                yield Loss(
-                    gone.done,
-                    "rename" if action.verb == "rename" else "drop",
-                    _without_arguments(key),
-                    "",
-                    outside=True,
-                )
+                change: Change = "rename" if action.verb == "rename" else "drop"
+                yield Loss(gone.done, change, _without_arguments(key), "", outside=True)
     for key, new in after.things.items():
         if new.born is None and key not in before.things:
             for _, done in new.lost:

@@ -72,9 +72,9 @@ class Contracts:
         for number, step in enumerate(folder.steps):
             for name in set(step.names) - {""}:
                 self.by_name.setdefault(name, []).append(step)
-            for statement_action in step.statement_actions:
-                if statement_action.action.verb in {"create", "add column"}:
-                    self.made.setdefault(statement_action.action.object, []).append(number)
+            for action in step.actions:
+                if action.verb in {"create", "add column"}:
+                    self.made.setdefault(action.object, []).append(number)
 
     def facts(self, removals: list[Removal]) -> Iterator[tuple[str, Fact] | Gap]:
         identities: set[str] = set()
@@ -168,11 +168,8 @@ class Contracts:
                 targets = self.by_name.get(match[1], [])
                 claims += [self._evaluate_claim(match[1], at, target, removal) for target in targets[:50]]
                 if not targets:
-                    claims.append(
-                        _Claim(
-                            match[1], at, None, (f"there is no migration {sanitize_text(match[1])} in the same folder",)
-                        )
-                    )
+                    doubt = f"there is no migration {sanitize_text(match[1])} in the same folder"
+                    claims.append(_Claim(match[1], at, None, (doubt,)))
         return min(
             claims, key=lambda claim: (len(claim.doubts), claim.unsure != "", claim.target is None), default=None
         )
@@ -193,17 +190,10 @@ class Contracts:
         if not adds(target, loss):
             where = f" to {sanitize_text(loss.table)}" if loss.table else ""
             doubts.append(f"it adds no replacement{where}")
-        unsure = (
-            "The order of the two migrations is unknown, because they have the same number or none."
-            if unordered
-            else ""
-        )
-        if (
-            not unsure
-            and not doubts
-            and _needs_more(target, step, loss)
-            and not self._is_mentioned(target_position, position, loss)
-        ):
+        unsure = ""
+        if unordered:
+            unsure = "The order of the two migrations is unknown, because they have the same number or none."
+        elif not doubts and _needs_more(target, step, loss) and not self._is_mentioned(target_position, position, loss):
             unsure = (
                 f"It is unknown whether {sanitize_text(text)} replaces {sanitize_text(loss.object)}, because neither it nor a later "
                 "migration mentions that name."
@@ -213,15 +203,10 @@ class Contracts:
     def _is_mentioned(self, start: int, end: int, loss: Loss) -> bool:
         """Return whether the expand migration, or a migration between the two, mentions the removed object."""
         name = loss.object.rpartition(".")[2]
-        texts = (
-            text.lower()
-            for step in self.folder.steps[start:end]
-            for text in [
-                *(statement.text for statement in step.statements),
-                *(statement_action.action.object for statement_action in step.statement_actions),
-            ]
-        )
-        return bool(name) and any(name in text for text in texts)
+        steps = self.folder.steps[start:end]
+        texts = [statement.text for step in steps for statement in step.statements]
+        texts += [action.object for step in steps for action in step.actions]
+        return bool(name) and any(name in text.lower() for text in texts)
 
 
 def _former_object(loss: Loss) -> str:
@@ -250,11 +235,7 @@ def _needs_more(target: Step, step: Step, loss: Loss) -> bool:
     views, and to tables that lose more columns than the expand migration adds."""
     if loss.change != "drop column":
         return loss.change in _WHOLE
-    dropped = [
-        statement_action.action
-        for statement_action in step.statement_actions
-        if statement_action.action.verb == "drop column" and statement_action.action.name == loss.table
-    ]
+    dropped = [action for action in step.actions if action.verb == "drop column" and action.name == loss.table]
     return len(dropped) > len(adds(target, loss))
 
 

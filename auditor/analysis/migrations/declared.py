@@ -4,12 +4,14 @@ import glob
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
+from functools import partial
 from typing import TYPE_CHECKING
 
 from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.migrations import Declaration
+from auditor.model.record import group_by
 
 if TYPE_CHECKING:
     from auditor.analysis.migrations.migration_files import Home, MigrationFiles
@@ -103,9 +105,7 @@ class Declarations(Struct, frozen=True):
         """Assign the discovered files to the declared tools and folders. Files that the declared tool does not run
         are removed."""
         for home, files in list(discovered.folders.items()) if self.places else ():
-            moved: dict[Home, list[str]] = {}
-            for file in files:
-                moved.setdefault(self._home(home, file), []).append(file)
+            moved = group_by(files, partial(self._home, home))
             if list(moved) != [home]:
                 del discovered.folders[home]
                 for target, target_files in moved.items():

@@ -156,13 +156,8 @@ def was_migration(path: str, data: bytes) -> bool:
     if name.endswith((".sql", ".xml", ".yaml", ".yml", ".json")) and is_marked(path, data):
         return True
     if name.endswith(".sql"):
-        match = (
-            _FLYWAY.fullmatch(name)
-            or _UP.fullmatch(name)
-            or _NO_MIGRATION.fullmatch(name)
-            or _OWN_FOLDER.fullmatch(path)
-        )
-        return match is not None or bool(HOMES.intersection(folder.lower() for folder in folders))
+        is_named = any(pattern.fullmatch(name) for pattern in (_FLYWAY, _UP, _NO_MIGRATION))
+        return is_named or _OWN_FOLDER.fullmatch(path) is not None or not HOMES.isdisjoint(map(str.lower, folders))
     if may_be_migration(path) and is_marked(path, data):
         return True
     return path.endswith("db/schema.rb") or any(pattern.fullmatch(path) for pattern, _ in _CODE)
@@ -191,7 +186,7 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
         elif code and not name.startswith(("__", ".")) and not is_test(name):
             migrations.code.setdefault("/".join(folders), (code, path))
         elif name.endswith(".sql"):
-            _sql(path, folders, name, read, migrations, settings)
+            _sql(path, folders, name, read, migrations)
         elif name.endswith((".xml", ".yaml", ".yml", ".json")) and (may_be_changelog(path) or declared.tool(path)):
             try:
                 data = read(path)
@@ -294,20 +289,13 @@ def _marked_code(files: list[str], read: Callable[[str], bytes], migrations: Mig
                 migrations.unread[path] = error.reason
 
 
-def _sql(
-    path: str,
-    folders: list[str],
-    name: str,
-    read: Callable[[str], bytes],
-    migrations: MigrationFiles,
-    settings: Settings,
-) -> None:
+def _sql(path: str, folders: list[str], name: str, read: Callable[[str], bytes], migrations: MigrationFiles) -> None:
     """Add an SQL file to the folder and tool that it belongs to, if it is a migration."""
     folder = "/".join(folders)
     low = {parent.lower() for parent in folders}
     home = (
         bool(HOMES & low)
-        or folder in settings.homes
+        or folder in migrations.settings.homes
         or _UP.fullmatch(name) is not None
         or _OWN_FOLDER.fullmatch(path) is not None
     )

@@ -94,11 +94,11 @@ def folder_facts(
     other_mentions = collect_unparsed(folders, locations, paths, reader.peek, releases)
     yield from _changes(parts, reader, pasts, searched, since, other_mentions, whole=whole)
     yield from _code(locations, reader, other_mentions, 0 if context.older else since)
-    if releases.untagged and any(not isinstance(past, Unreadable) for past in pasts.read()):
+    has_history = pasts.has_history()
+    if releases.untagged and has_history:
         yield assumptions.assume_branch_released(place, releases.tags[-1].tag, has_old_tags=len(releases.tags) > 1)
     if releases.deployed_branch:
         yield assumptions.assume_merges_released(place, releases.deployed_branch, get_entry(context.scope, place.name))
-    has_history = any(not isinstance(past, Unreadable) for past in pasts.read())
     if has_history and (tag := releases.find_outdated_tag()) and not _find_release_doubt(releases, reader):
         yield assumptions.assume_tag_running(place, tag)
     releases.close()
@@ -150,7 +150,7 @@ def _changes(
                 at = reader.context.mention(reader.place.root / folder.path)
                 yield Gap(
                     "schema_change",
-                    _identity(folder, reader),
+                    _identity(folder.path, reader),
                     sentence(past.reason),
                     "migration.unknown-releases",
                     values=list_cited(past.reason),
@@ -170,15 +170,10 @@ def _changes(
         if pasts.history.releases.deployed_branch:  # only the last merges before the audit period are compared
             counted = {change.step.content for change in changes}
             earlier = (step for step in past.old if step.content not in counted)
-            older += sum(
-                any(statement_action.action.verb in TAKES for statement_action in step.statement_actions)
-                for step in earlier
-            )
-        # uncertain changes from before the audit period are not reported
-        changes = [
-            change for change in changes if reader.context.older or is_recent(change, since) or not change.loss.unsure
-        ]
+            older += sum(any(action.verb in TAKES for action in step.actions) for step in earlier)
         evaluated = [change for change in changes if reader.context.older or is_recent(change, since)]
+        if not reader.context.older:  # uncertain changes from before the audit period are not reported
+            changes = [change for change in changes if is_recent(change, since) or not change.loss.unsure]
         searched.look(
             (change.before, change.loss, change.step) for change in evaluated if change.before and may_be_unused(change)
         )
@@ -270,15 +265,15 @@ def _folders(
         yield folder
 
 
-def _identity(folder: Folder, reader: RepositoryReader) -> str:
-    return f"{reader.identify(folder.path)}/" if folder.path else f"{reader.place.name}/"
+def _identity(path: str, reader: RepositoryReader) -> str:
+    return f"{reader.identify(path)}/" if path else f"{reader.place.name}/"
 
 
 def _folder(
     folder: Folder, reader: RepositoryReader, known_contents: Collection[int]
 ) -> Iterator[tuple[str, Fact] | Gap]:
     place, context = reader.place, reader.context
-    identity = _identity(folder, reader)
+    identity = _identity(folder.path, reader)
     yield identity, MigrationFolder(at=context.mention(place.root / folder.path), tool=folder.tool)
     for file, reason, line in folder.unread:
         source = context.mention(place.root / file).source
@@ -336,7 +331,7 @@ def _code(
     reported = {home.path for home in locations.folders}
     older: list[str] = []
     for folder, (language, file) in sorted(locations.code.items()):
-        identity = f"{reader.identify(folder)}/" if folder else f"{place.name}/"
+        identity = _identity(folder, reader)
         at = reader.context.mention(place.root / file)
         if folder not in reported:
             yield identity, MigrationFolder(at=at, tool="code")

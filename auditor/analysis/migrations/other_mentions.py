@@ -39,6 +39,12 @@ class UnparsedMigrations:
         except Unreadable:
             return ""  # reported when the file is evaluated
 
+    def _list_released(self, folder: str, since: int) -> dict[str, str]:
+        """Return the object ID of each file of a folder in the last release before `since`. Raises Unreadable."""
+        earlier = [tag for tag in self.releases.tags if tag.time < since]
+        tree = self.releases.folder(earlier[-1].tree, folder) if earlier else ""
+        return dict(self.releases.walk_tree(tree)) if tree else {}
+
     def find_newer_file(self, folder: str, file: str, since: int) -> str:
         """Return the first file in a folder, with the extension of `file`, that is not in the last release before
         `since` (in seconds since 1970). Returns "" if there is none, and `file` if the releases are unreadable."""
@@ -46,9 +52,7 @@ class UnparsedMigrations:
         files = [path for path in self.files if path.rpartition("/")[0] == folder and path.endswith(f".{kind}")]
         files = [path for path in files if not path.endswith(".Designer.cs")]  # the generated model of a migration
         try:
-            earlier = [tag for tag in self.releases.tags if tag.time < since]
-            tree = self.releases.folder(earlier[-1].tree, folder) if earlier else ""
-            released = {f"{folder}/{name}" for name, _ in self.releases.walk_tree(tree)} if tree else set()
+            released = {f"{folder}/{name}" for name in self._list_released(folder, since)}
             numbered = [path for path in files if re.search(r"\d", path.rpartition("/")[2])] or files
             return next((path for path in numbered if path not in released), "")
         except Unreadable:
@@ -58,9 +62,7 @@ class UnparsedMigrations:
         """Return the first of the files in a folder that the last release before `since` does not contain, "" if there
         is none. A file in Go can be a list of migrations, so it must also have the same content."""
         try:
-            earlier = [tag for tag in self.releases.tags if tag.time < since]
-            tree = self.releases.folder(earlier[-1].tree, folder) if earlier else ""
-            released = dict(self.releases.walk_tree(tree)) if tree else {}
+            released = self._list_released(folder, since)
             for path in files:
                 blob = released.get(path.rpartition("/")[2])
                 if blob is None or (

@@ -172,15 +172,9 @@ class Schema:
 
     def apply(self, step: Step, statement_action: StatementAction) -> None:
         count = self.counts[statement_action.key] = self.counts.get(statement_action.key, 0) + 1
-        actions = (
-            self.models.apply(statement_action.action)
-            if isinstance(statement_action.action, ModelAction)
-            else [statement_action.action]
-        )
-        for action in actions:
-            changed = (
-                statement_action if action is statement_action.action else replace(statement_action, action=action)
-            )
+        written = statement_action.action
+        for action in self.models.apply(written) if isinstance(written, ModelAction) else [written]:
+            changed = statement_action if action is written else replace(statement_action, action=action)
             self._apply(action, PerformedAction(step, changed, (statement_action.key, count)))
 
     def _apply(self, action: Action, done: PerformedAction) -> None:
@@ -197,19 +191,15 @@ class Schema:
         elif action.verb not in {"constraint", "call"}:
             self._change(action, done)
 
-    def _table(self, name: str, *, lenient: bool = False) -> Table | None:
+    def _table(self, name: str) -> Table:
         """Return a table that can be changed. If no migration created it, it existed before all migrations:
-        otherwise, the statement would fail. With `lenient`, return None for such a table."""
-        table = self.tables.get(name)
-        if table is None:
-            if lenient:
-                return None
-            table = Table("table", {}, None, open=True, outside=True, rows=self._allocate_row_id())
+        otherwise, the statement would fail."""
+        if name not in self.tables:
+            self.tables[name] = Table("table", {}, None, open=True, outside=True, rows=self._allocate_row_id())
         elif name not in self._own:
-            table = table.copy()
+            self.tables[name] = self.tables[name].copy()
         self._own.add(name)
-        self.tables[name] = table
-        return table
+        return self.tables[name]
 
     def _allocate_row_id(self) -> frozenset[int]:
         self._rows += 1
@@ -359,7 +349,6 @@ class Schema:
                 self.missed["table", action.name] = done
                 return
             table = self._table(action.name)
-            assert table is not None
             self._remove(action.name, done)
             if action.to:
                 table.emptied, table.wanted, table.taken = None, frozenset(), None
@@ -393,45 +382,37 @@ class Schema:
             for column, state in list(table.columns.items()):
                 kind = state.column.type
                 if kind.name.removesuffix("[]") == old_name:
-                    changed = self._table(name)
-                    assert changed is not None
                     new_type = replace(kind, name=new_name + kind.name[len(old_name) :])
-                    changed.columns[column] = replace(state, column=replace(state.column, type=new_type))
+                    self._table(name).columns[column] = replace(state, column=replace(state.column, type=new_type))
 
     def _value(self, action: Action, done: PerformedAction) -> None:
         key = ("type", action.name)
         enum = self.things.get(key, Thing("enum", None))
         values, removed = list(enum.values), enum.lost
         if action.verb != "add value":
-            value = action.values[0]
-            values = [item for item in values if item != value]
-            removed = (*removed, (value, done))
-        new_value = (
-            action.to if action.verb == "rename value" else action.values[0] if action.verb == "add value" else ""
-        )
+            values = [value for value in values if value != action.values[0]]
+            removed = (*removed, (action.values[0], done))
+        new_value = {"rename value": action.to, "add value": action.values[0]}.get(action.verb)
         if new_value and new_value not in values:
             values.append(new_value)
         self.things[key] = replace(enum, values=tuple(values), lost=removed)
 
     def _copy(self, action: Action) -> None:
-        target = self._table(action.name, lenient=True)
-        if target is None or (source := self._table(action.to)) is None:
-            return
-        target.fill(source.rows, some=action.some)
+        if action.name in self.tables:
+            self._table(action.name).fill(self._table(action.to).rows, some=action.some)
 
     def _drop_constraint(self, action: Action) -> None:
         """Remove a constraint. Columns that are required only because of it become optional."""
-        table = self._table(action.name, lenient=True)
-        for name, state in list(table.columns.items()) if table is not None else ():
-            if state.required is not None and state.required.action.what == f"CHECK {action.to}" and table is not None:
-                table.columns[name] = replace(state, column=replace(state.column, required=False), required=None)
+        columns = self._table(action.name).columns if action.name in self.tables else {}
+        for name, state in list(columns.items()):
+            if state.required is not None and state.required.action.what == f"CHECK {action.to}":
+                columns[name] = replace(state, column=replace(state.column, required=False), required=None)
 
     def _change(self, action: Action, done: PerformedAction) -> None:
         """Apply an action to the columns or rows of a table."""
-        table = self._table(action.name, lenient=action.lenient and not action.column)
-        if table is None:
+        if action.lenient and not action.column and action.name not in self.tables:
             return
-        name = action.column
+        table, name = self._table(action.name), action.column
         if action.verb == "empty":
             table.emptied, table.wanted, table.rows = done, table.rows | table.wanted, self._allocate_row_id()
         elif action.verb == "add column":
@@ -522,17 +503,12 @@ def _redefine_column(state: ColumnState, definition: Column, done: PerformedActi
     action that set them."""
     old = state.column
     kind = definition.type if definition.type != Type() else old.type
-    return ColumnState(
-        replace(definition, name=old.name, type=kind),
-        state.values,
+    default_removed = done if old.may_have_default else state.default_removed or done
+    return replace(
+        state,
+        column=replace(definition, name=old.name, type=kind),
         typed=state.typed if kind == old.type else done,
         required=(state.required if old.required else done) if definition.required else None,
-        default_removed=None
-        if definition.has_default
-        else state.default_removed
-        if not old.may_have_default and state.default_removed
-        else done,
+        default_removed=None if definition.has_default else default_removed,
         unwritable=(state.unwritable if not old.writable else done) if not definition.writable else None,
-        emptied=state.emptied,
-        outside=state.outside,
     )

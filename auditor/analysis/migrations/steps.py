@@ -86,6 +86,11 @@ class Step(Struct):
     has_transaction: bool | None = None
     """Whether a changeset runs in one transaction. None for a migration that is a whole file."""
 
+    @property
+    def actions(self) -> list[Action]:
+        """Return the actions for all databases, without their statements."""
+        return [each.action for each in self.statement_actions]
+
     def actions_for(self, database: str) -> Iterator[StatementAction]:
         """Return the actions that run on a database. If `database` is "", all actions are returned."""
         return (

@@ -15,6 +15,7 @@ from auditor.analysis.scope.declared import on_production
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import PULLED_IMAGE, SAME_COMMAND, UNLISTED_JOB, ProductionReason, Touch
 from auditor.model.place import At
+from auditor.model.record import group_by
 
 _OF_UNREAD_DEPLOYMENTS = ("digest_checks", "releases", "smokes")
 
@@ -76,9 +77,7 @@ def record_changes(settled: Sequence[Match]) -> None:
 
 def settle_jobs(jobs: Sequence[JobSigns], settled: Sequence[Match], repository: Repository, scope: Scope) -> None:
     """Record one result for each unlisted job that would count or have a question."""
-    rows: dict[str, list[Match]] = {}
-    for match in settled:
-        rows.setdefault(match.change.job.identity, []).append(match)
+    rows = group_by(settled, lambda match: match.change.job.identity)
     for job in jobs:
         own = rows.get(job.identity, [])
         _remove_guessed_changes(job, {match.change.touch.at for match in own})

@@ -62,10 +62,8 @@ def find_undecided(item: Item, part: str, templates: Templates, runs: Iterable[R
     ]
     description = "runs"
     if not _is_history_complete(item, runs_of_rollout):
-        matching_runs, description = (
-            [run for run in matching_runs if run.measured or run.phase == SUCCESSFUL],
-            "successful runs",
-        )
+        matching_runs = [run for run in matching_runs if run.measured or run.phase == SUCCESSFUL]
+        description = "successful runs"
     promoted = next((run for run in matching_runs if run.revision == item.node.text_at("status", "stableRS")), None)
     if len(matching_runs) < MIN_RUNS or promoted is None or any(run.measured for run in matching_runs):
         return []
@@ -99,7 +97,7 @@ def _find_analysis(item: Item, part: str) -> Node | None:
 def _list_metrics(node: Node, namespace: str, templates: Templates) -> Iterator[Any]:
     """Yield the metrics of all templates of an analysis, including nested ones."""
     seen: set[tuple[str, str]] = set()
-    pending = [(kind, name) for kind, name, _ in template_references(node)]
+    pending = template_references(node)
     while pending and len(seen) < MAX_TEMPLATES:
         reference = pending.pop()
         template = templates.find(*reference, namespace) if reference not in seen else None
@@ -107,4 +105,4 @@ def _list_metrics(node: Node, namespace: str, templates: Templates) -> Iterator[
         if template is not None:
             spec = find_node(template.node, "spec")
             yield from (metric.plain() for metric in mappings(spec, "metrics"))
-            pending += [(kind, name) for kind, name, _ in template_references(spec)]
+            pending += template_references(spec)

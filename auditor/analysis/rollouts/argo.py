@@ -15,6 +15,7 @@ from auditor.analysis.rollouts.templates import (
     Templates,
     dry_run_patterns,
     read_arguments,
+    read_reference,
     resolve_templates,
     template_references,
 )
@@ -77,7 +78,7 @@ def _timed_steps(item: Item, canary_steps: CanarySteps, templates: Templates) ->
     for step, node, pause in zip(canary_steps.steps, canary_steps.nodes, canary_steps.durations, strict=True):
         seconds = pause or 0
         if (analysis := find_node(node, "analysis")) is not None:
-            seconds = _resolve_analysis(item, analysis, templates, Defects(item)).earliest_success
+            seconds = _resolve_analysis(analysis, templates, Defects(item)).earliest_success
         yield replace(step, seconds=int(min(seconds, MAX_NUMBER))) if seconds >= 1 else step
 
 
@@ -154,23 +155,19 @@ def _blue_green_analyses(item: Item, node: Node, templates: Templates) -> Iterat
             yield _read_analysis(item, part, analysis, templates, waits=waits)
 
 
-def _resolve_analysis(item: Item, node: Node, templates: Templates, defects: Defects) -> ResolvedTemplates:
-    names = [(kind, name) for kind, name, _ in template_references(node)]
+def _resolve_analysis(node: Node, templates: Templates, defects: Defects) -> ResolvedTemplates:
+    names = template_references(node)
     if not names:
         defects.add("The analysis has no template.", node)
-    return resolve_templates(names, item.namespace, templates, read_arguments(node), dry_run_patterns(node), defects)
+    return resolve_templates(
+        names, defects.item.namespace, templates, read_arguments(node), dry_run_patterns(node), defects
+    )
 
 
 def _build_analysis(
-    item: Item,
-    part: str,
-    node: Node,
-    resolved: ResolvedTemplates,
-    defects: Defects,
-    *,
-    waits: bool,
-    harmless: list[str],
+    part: str, node: Node, resolved: ResolvedTemplates, defects: Defects, *, waits: bool, harmless: list[str]
 ) -> tuple[str, Analysis]:
+    item = defects.item
     fact = Analysis(
         at=item.at(node),
         rollout=item.id,
@@ -187,9 +184,7 @@ def _build_analysis(
 
 def _read_analysis(item: Item, part: str, node: Node, templates: Templates, *, waits: bool) -> tuple[str, Analysis]:
     defects = Defects(item)
-    return _build_analysis(
-        item, part, node, _resolve_analysis(item, node, templates, defects), defects, waits=waits, harmless=[]
-    )
+    return _build_analysis(part, node, _resolve_analysis(node, templates, defects), defects, waits=waits, harmless=[])
 
 
 def _read_experiment(item: Item, part: str, node: Node, templates: Templates) -> tuple[str, Analysis]:
@@ -206,63 +201,41 @@ def _read_experiment(item: Item, part: str, node: Node, templates: Templates) ->
     if not deciding:
         harmless.append(f"{_CANNOT_STOP}: the experiment has a duration, and no analysis sets `requiredForCompletion`.")
     for analysis in deciding or all_analyses:
-        cluster = analysis.text_at("clusterScope").lower() == "true"
-        kind = "ClusterAnalysisTemplate" if cluster else "AnalysisTemplate"
-        template = resolve_templates(
-            [(kind, analysis.text_at("templateName"))],
-            item.namespace,
-            templates,
-            read_arguments(analysis),
-            dry_run_patterns(node),
-            defects,
-        )
+        names, arguments = [read_reference(analysis)], read_arguments(analysis)
+        template = resolve_templates(names, item.namespace, templates, arguments, dry_run_patterns(node), defects)
         resolved.metrics += template.metrics
         resolved.missing += template.missing
-    return _build_analysis(item, part, node, resolved, defects, waits=False, harmless=harmless)
+    return _build_analysis(part, node, resolved, defects, waits=False, harmless=harmless)
 
 
 def _read_background_analysis(
     item: Item, node: Node, canary_steps: CanarySteps, templates: Templates
 ) -> tuple[str, Analysis]:
     defects = Defects(item)
-    resolved = _resolve_analysis(item, node, templates, defects)
+    resolved = _resolve_analysis(node, templates, defects)
     start = defects.read_integer(find_node(node, "startingStep"), "startingStep")
-    harmless = _find_timing_problem(canary_steps, max(start, 0), resolved)
-    return _build_analysis(item, "background", node, resolved, defects, waits=False, harmless=harmless)
+    problem = _find_timing_problem(canary_steps, max(start, 0), resolved)
+    return _build_analysis("background", node, resolved, defects, waits=False, harmless=[problem] if problem else [])
 
 
-def _find_timing_problem(canary_steps: CanarySteps, start: int, resolved: ResolvedTemplates) -> list[str]:
-    """Return why a background analysis starts or ends too late to stop the rollout."""
-    if start >= len(canary_steps.steps) or not any(step.holds for step in canary_steps.steps[start:]):
-        return [f"{_CANNOT_STOP}: it starts at step {start}, after which no step waits."]
-    remaining = canary_steps.durations[start:]
-    if None not in remaining:
-        total = sum(duration for duration in remaining if duration is not None)
-        if resolved.delays and min(resolved.delays) >= total:
-            return [
-                f"{_CANNOT_STOP}: it first measures after {min(resolved.delays):.0f} seconds, and the steps take {total:.0f} seconds."
-            ]
-        if resolved.earliest_failures and min(resolved.earliest_failures) >= 2 * total:
-            return [
-                (
-                    f"{_CANNOT_STOP}: it fails after {min(resolved.earliest_failures):.0f} seconds at the earliest, "
-                    f"and the steps take {total:.0f} seconds."
-                )
-            ]
-    end = (
-        max((seconds for seconds in resolved.durations if seconds is not None), default=0.0)
-        if resolved.durations and None not in resolved.durations
-        else None
-    )
-    last_weight_after = _seconds_to_last_weight(canary_steps, start)
-    if end is not None and last_weight_after is not None and end < last_weight_after:
-        return [
-            (
-                f"{_CANNOT_STOP} at its last weight: it ends after {end:.0f} seconds, and that weight is set after "
-                f"{last_weight_after:.0f} seconds."
-            )
-        ]
-    return []
+def _find_timing_problem(canary_steps: CanarySteps, start: int, resolved: ResolvedTemplates) -> str:
+    """Return why a background analysis starts or ends too late to stop the rollout, "" if it does not."""
+    if not any(step.holds for step in canary_steps.steps[start:]):
+        return f"{_CANNOT_STOP}: it starts at step {start}, after which no step waits."
+    if None not in (remaining := canary_steps.durations[start:]):
+        total = sum(filter(None, remaining))
+        steps_take = f"and the steps take {total:.0f} seconds."
+        if resolved.delays and (delay := min(resolved.delays)) >= total:
+            return f"{_CANNOT_STOP}: it first measures after {delay:.0f} seconds, {steps_take}"
+        if resolved.earliest_failures and (failure := min(resolved.earliest_failures)) >= 2 * total:
+            return f"{_CANNOT_STOP}: it fails after {failure:.0f} seconds at the earliest, {steps_take}"
+    if not resolved.durations or None in resolved.durations:  # it runs until the rollout ends
+        return ""
+    end = max(seconds or 0.0 for seconds in resolved.durations)
+    if (last_weight := _seconds_to_last_weight(canary_steps, start)) is not None and end < last_weight:
+        problem = f"it ends after {end:.0f} seconds, and that weight is set after {last_weight:.0f} seconds."
+        return f"{_CANNOT_STOP} at its last weight: {problem}"
+    return ""
 
 
 def _seconds_to_last_weight(canary_steps: CanarySteps, start: int) -> float | None:

@@ -50,11 +50,10 @@ def rollout_facts(
             yield from mark_uncertain_fields(item, fact, scaling, unread) if unread else [(item.id, fact)]
             for identity, analysis in parts.items():
                 yield from _unknown_metric_gaps("analysis", identity, analysis.metrics)
-                yield from (
-                    _add_run_results(item, identity, analysis, templates, past)
-                    if build is argo.build_rollout
-                    else [(identity, analysis)]
-                )
+                if item.group == ARGO:
+                    yield from _add_run_results(item, identity, analysis, templates, past)
+                else:
+                    yield identity, analysis
         elif is_template(item) and not find_version_errors(item):
             yield from _template_facts(item, templates)
 

@@ -44,7 +44,8 @@ def build_canary(item: Item, templates: Templates, scaling: ScalingIndex) -> tup
             defects.add(message, node)
     if analysis is None:
         defects.add("The Canary has no `analysis`, so the API server rejects it.", spec or item.node)
-    steps, strategy = _build_steps(analysis, _find_provider(spec, scaling), defects)
+    provider = text_of(spec, "provider") or scaling.flagger_provider or DEFAULT_PROVIDER
+    steps, strategy = _build_steps(analysis, provider, defects)
     weights = [step.weight for step in steps if step.kind == "setWeight" and step.weight > 0]
     target = find_node(spec, "targetRef")
     if target is None:
@@ -68,10 +69,6 @@ def build_canary(item: Item, templates: Templates, scaling: ScalingIndex) -> tup
         canary_service=f"{text_of(spec, 'service', 'name') or text_of(target, 'name')}-canary" if weights else UNSET,
     )
     return fact, analyses
-
-
-def _find_provider(spec: Node | None, scaling: ScalingIndex) -> str:
-    return text_of(spec, "provider") or scaling.flagger_provider or DEFAULT_PROVIDER
 
 
 def _build_steps(analysis: Node | None, provider: str, defects: Defects) -> tuple[list[Step], str]:
@@ -101,10 +98,8 @@ def _read_weights(analysis: Node, defects: Defects) -> tuple[list[int], Node | N
             min(max(defects.read_integer(node, "a step weight"), 0), 100)
             for node in list(weight_list.children())[:MAX_STEPS]
         ], weight_list
-    step, max_weight = (
-        defects.read_integer(single_step, "`stepWeight`"),
-        defects.read_integer(find_node(analysis, "maxWeight"), "`maxWeight`", 100),
-    )
+    step = defects.read_integer(single_step, "`stepWeight`")
+    max_weight = defects.read_integer(find_node(analysis, "maxWeight"), "`maxWeight`", 100)
     if step <= 0:
         return [], single_step
     max_weight = min(max_weight, 100) if max_weight > 0 else 100
@@ -129,21 +124,14 @@ def _build_analysis(item: Item, node: Node, templates: Templates) -> Analysis:
                 missing.append(f"{METRIC_TEMPLATE}/{name}")
             else:
                 defects.remarks += find_version_errors(template)
-        metrics.append(
-            _build_metric(
-                metric,
-                item,
-                template.node.get("spec") if template is not None else metric,
-            )
-        )
+        metrics.append(_build_metric(metric, item, template.node.get("spec") if template is not None else metric))
     hooks = [
         _build_webhook(metric, item)
         for metric in mappings(node, "webhooks")
         if metric.text_at("type") in {"", "rollout"}
     ]
-    metrics += [
-        hook for hook in hooks if not hook.harmless
-    ]  # hooks that only generate load cannot fail; they are listed only without other metrics
+    # Hooks that only generate load cannot fail. They are listed only without other metrics.
+    metrics += [hook for hook in hooks if not hook.harmless]
     return Analysis(
         at=item.at(node),
         rollout=item.id,

@@ -69,32 +69,18 @@ def build_metric(
     provider = next((key for key in PROVIDERS if find_node(node, "provider", key) is not None), "")
     if not provider:
         defects.add(f"Metric `{name}` has no supported provider.", node)
-    count, limit = (
-        _read_number(node, "count", arguments, defects, None),
-        _read_number(node, "failureLimit", arguments, defects, 0),
-    )
-    interval, delay = (
-        _read_seconds(node, "interval", arguments, defects),
-        _read_seconds(node, "initialDelay", arguments, defects),
-    )
+    count = _read_number(node, "count", arguments, None, defects)
+    limit = _read_number(node, "failureLimit", arguments, 0, defects)
+    interval = read_seconds(node, "interval", arguments, defects)
+    delay = read_seconds(node, "initialDelay", arguments, defects)
     is_unknown = "?" in {count, limit} and provider != WEB
-    measurements = (
-        1
-        if count is None and find_node(node, "interval") is None
-        else count
-        if isinstance(count, int) and count > 0
-        else None
-    )
+    measurements = count if isinstance(count, int) and count > 0 else None
+    if count is None and find_node(node, "interval") is None:
+        measurements = 1
     reasons = _why_conditions_never_fail(node, provider, arguments)
     if not is_unknown and not reasons and isinstance(limit, int) and provider != WEB:
         reasons = _why_limits_never_fail(node, limit, measurements, arguments, defects)
-    duration = (
-        delay
-        if measurements == 1
-        else delay + interval * (measurements - 1)
-        if measurements is not None and interval is not None
-        else None
-    )
+    duration = None if measurements is None else delay + interval * (measurements - 1)
     query = fill_arguments(node.text_at("provider", "prometheus", "query"), arguments)
     settings = find_node(node, "provider", provider) or node
     queries = [
@@ -142,31 +128,22 @@ def find_placeholder(settings: Node | None, arguments: Arguments) -> str | Unset
     return next(filter(None, map(find_in_value, values)), UNSET)
 
 
-def earliest_failure(node: Node, arguments: Arguments, defects: Defects) -> float:
+def earliest_failure(node: Node, arguments: Arguments) -> float:
     """Return the seconds after which the metric can fail at the earliest."""
-    limit = _read_number(node, "failureLimit", arguments, Defects(defects.item), 0)
-    interval, delay = (
-        _read_seconds(node, "interval", arguments, Defects(defects.item)),
-        _read_seconds(node, "initialDelay", arguments, Defects(defects.item)),
-    )
-    seconds_to_fail = limit * (interval or 0) if isinstance(limit, int) and limit > 0 else 0
+    limit = _read_number(node, "failureLimit", arguments, 0)
+    seconds_to_fail = limit * read_seconds(node, "interval", arguments) if isinstance(limit, int) and limit > 0 else 0
     if find_node(node, "provider", WEB) is not None:
-        errors = _read_number(node, "consecutiveErrorLimit", arguments, Defects(defects.item), DEFAULT_ERROR_LIMIT)
+        errors = _read_number(node, "consecutiveErrorLimit", arguments, DEFAULT_ERROR_LIMIT)
         seconds_to_fail = min(seconds_to_fail, errors * RETRY_SECONDS) if isinstance(errors, int) else 0
-    return delay + seconds_to_fail
+    return read_seconds(node, "initialDelay", arguments) + seconds_to_fail
 
 
-def earliest_success(node: Node, arguments: Arguments, defects: Defects) -> float:
+def earliest_success(node: Node, arguments: Arguments) -> float:
     """Return the seconds after which the metric can succeed at the earliest."""
-    ignored = Defects(defects.item)
-    limits = (_read_number(node, key, arguments, ignored, 0) for key in ("count", "consecutiveSuccessLimit"))
+    limits = (_read_number(node, key, arguments, 0) for key in ("count", "consecutiveSuccessLimit"))
     measurements = min((limit if isinstance(limit, int) else 1 for limit in limits if limit), default=1)
-    interval = _read_seconds(node, "interval", arguments, ignored)
-    return initial_delay(node, arguments, defects) + interval * max(measurements - 1, 0)
-
-
-def initial_delay(node: Node, arguments: Arguments, defects: Defects) -> float:
-    return _read_seconds(node, "initialDelay", arguments, Defects(defects.item))
+    interval = read_seconds(node, "interval", arguments)
+    return read_seconds(node, "initialDelay", arguments) + interval * max(measurements - 1, 0)
 
 
 def _why_conditions_never_fail(node: Node, provider: str, arguments: Arguments) -> list[str]:
@@ -189,11 +166,9 @@ def _why_conditions_never_fail(node: Node, provider: str, arguments: Arguments) 
         return [f"its `failureCondition` is {description}" + (", so it can only be inconclusive" if success else "")]
     if constant_value(success) is True:
         return ["its `successCondition` is always true"]
-    return (
-        ["its `successCondition` is true for every result of its query"]
-        if constant_value(success, result=result) is True
-        else []
-    )
+    if constant_value(success, result=result) is True:
+        return ["its `successCondition` is true for every result of its query"]
+    return []
 
 
 def _runs_nothing(containers: Node | None) -> bool:
@@ -211,7 +186,7 @@ NO_OPERATION = re.compile(r"(?:(?:/bin/)?(?:ba)?sh -c )?(?:(?:/bin/)?true|exit 0
 def _why_limits_never_fail(
     node: Node, limit: int, measurements: int | None, arguments: Arguments, defects: Defects
 ) -> list[str]:
-    required_successes = _read_number(node, "consecutiveSuccessLimit", arguments, defects, 0)
+    required_successes = _read_number(node, "consecutiveSuccessLimit", arguments, 0, defects)
     if limit < 0:
         return [] if required_successes else [f"its `failureLimit` is {limit}, which tolerates any number of failures"]
     if measurements is not None and limit >= measurements:
@@ -220,7 +195,9 @@ def _why_limits_never_fail(
     return []
 
 
-def _read_number(node: Node, key: str, arguments: Arguments, defects: Defects, default: int | None) -> int | str | None:
+def _read_number(
+    node: Node, key: str, arguments: Arguments, default: int | None, defects: Defects | None = None
+) -> int | str | None:
     """Return a number, which can be text or an argument. Return "?" if its value is unknown."""
     value = find_node(node, key)
     if value is None:
@@ -230,16 +207,17 @@ def _read_number(node: Node, key: str, arguments: Arguments, defects: Defects, d
         return "?"
     if re.fullmatch(r"[+-]?[0-9]{1,9}", number):
         return int(number)
-    defects.add(f"`{key}` is `{describe_value(value)}`, which is not an integer.", value)
+    if defects is not None:
+        defects.add(f"`{key}` is `{describe_value(value)}`, which is not an integer.", value)
     return default
 
 
-def _read_seconds(node: Node, key: str, arguments: Arguments, defects: Defects) -> float:
+def read_seconds(node: Node, key: str, arguments: Arguments, defects: Defects | None = None) -> float:
     value = find_node(node, key)
     if value is None:
         return 0.0
     duration = fill_arguments(value.text.strip(), arguments) if value.kind == "scalar" else ""
     seconds = None if "{{" in duration else parse_duration(duration)
-    if seconds is None and "{{" not in duration:
+    if seconds is None and "{{" not in duration and defects is not None:
         defects.add(f"`{key}` is `{describe_value(value)}`, which is not a duration.", value)
     return seconds or 0.0

@@ -55,18 +55,10 @@ def _misses_service(service: str) -> Callable[[Node, Node], bool]:
     def is_missing(routing: Node, spec: Node) -> bool:
         has_ping_pong = find_node(spec, "strategy", "canary", "pingPong") is not None
         by_labels = find_node(routing, "istio", "destinationRule") is not None
-        requires_service = _has_router(
-            spec,
-            "nginx",
-            "smi",
-            "ambassador",
-            "appMesh",
-            "traefik",
-            "apisix",
-            *(() if has_ping_pong else ("alb",)),
-            *(() if has_ping_pong or by_labels else ("istio",)),
-        )
-        return requires_service and not spec.text_at("strategy", "canary", service)
+        routers = ["nginx", "smi", "ambassador", "appMesh", "traefik", "apisix"]
+        if not has_ping_pong:
+            routers += ["alb"] if by_labels else ["alb", "istio"]
+        return _has_router(spec, *routers) and not spec.text_at("strategy", "canary", service)
 
     return is_missing
 

@@ -1,15 +1,21 @@
 """Find analysis templates, and resolve templates that refer to others."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 
 from msgspec import Struct
 
 from auditor.analysis.rollouts import Item, find_node, is_template_kind
-from auditor.analysis.rollouts.metrics import Arguments, build_metric, earliest_failure, earliest_success, initial_delay
+from auditor.analysis.rollouts.metrics import (
+    Arguments,
+    build_metric,
+    earliest_failure,
+    earliest_success,
+    read_seconds,
+)
 from auditor.analysis.rollouts.values import Defects, find_version_errors, mappings
 from auditor.model.facts.rollouts import Metric
-from auditor.model.record import Remark
+from auditor.model.record import Remark, group_by
 from auditor.readers.text.yaml import Node
 
 TEMPLATE, CLUSTER_TEMPLATE, METRIC_TEMPLATE = "AnalysisTemplate", "ClusterAnalysisTemplate", "MetricTemplate"
@@ -21,10 +27,7 @@ class Templates:
     """All templates of a source."""
 
     def __init__(self, items: Iterable[Item]) -> None:
-        self.items = [item for item in items if is_template(item)]
-        self._named: dict[tuple[str, str], list[Item]] = {}
-        for item in self.items:
-            self._named.setdefault((item.kind, item.name), []).append(item)
+        self._named = group_by(filter(is_template, items), lambda item: (item.kind, item.name))
 
     def find(self, kind: str, name: str, namespace: str) -> Item | None:
         """Return the template with this name. Namespaces are compared if both are known."""
@@ -54,11 +57,14 @@ class ResolvedTemplates(Struct):
     """The seconds before the first measurement of each metric."""
 
 
-def template_references(node: Node | None) -> Iterator[tuple[str, str, Node]]:
-    """Yield kind, name and node of each template that an analysis or template refers to."""
-    for reference in mappings(node, "templates"):
-        cluster = reference.text_at("clusterScope").lower() == "true"
-        yield CLUSTER_TEMPLATE if cluster else TEMPLATE, reference.text_at("templateName"), reference
+def template_references(node: Node | None) -> list[tuple[str, str]]:
+    """Return the kind and name of each template that an analysis or template refers to."""
+    return [read_reference(reference) for reference in mappings(node, "templates")]
+
+
+def read_reference(node: Node) -> tuple[str, str]:
+    is_cluster = node.text_at("clusterScope").lower() == "true"
+    return CLUSTER_TEMPLATE if is_cluster else TEMPLATE, node.text_at("templateName")
 
 
 def read_arguments(node: Node | None) -> dict[str, str | None]:
@@ -118,7 +124,7 @@ def resolve_templates(
             result.missing.append(f"{kind}/{name}")
             continue
         items.append(item)
-        pending += [(kind, name) for kind, name, _ in template_references(item.node.get("spec"))]
+        pending += template_references(item.node.get("spec"))
     arguments = {**_merge_defaults(items, defects), **arguments}
     for item in items:
         spec = item.node.get("spec")
@@ -156,20 +162,16 @@ def _add_template(
     template_defects = Defects(item, find_version_errors(item))
     for node in mappings(spec, "metrics")[: MAX_METRICS - len(result.metrics)]:
         name = node.text_at("name")
-        built, duration = build_metric(
-            node,
-            all_arguments,
-            template_defects,
-            is_dry_run=any(_matches_dry_run(argument, name) for argument in dry_run),
-        )
+        is_dry_run = any(_matches_dry_run(pattern, name) for pattern in dry_run)
+        built, duration = build_metric(node, all_arguments, template_defects, is_dry_run=is_dry_run)
         if any(other.name == built.name for other in result.metrics):
             template_defects.add(f"Two metrics have the name `{built.name}`.", node)
         result.metrics.append(built)
         result.durations.append(duration)
         if not built.dry_run:
-            result.earliest_success = max(result.earliest_success, earliest_success(node, all_arguments, defects))
-        result.earliest_failures.append(earliest_failure(node, all_arguments, template_defects))
-        result.delays.append(initial_delay(node, all_arguments, template_defects))
+            result.earliest_success = max(result.earliest_success, earliest_success(node, all_arguments))
+        result.earliest_failures.append(earliest_failure(node, all_arguments))
+        result.delays.append(read_seconds(node, "initialDelay", all_arguments))
     if item.id != defects.item.id:
         for name in sorted(unset):
             template_defects.add(

@@ -249,21 +249,15 @@ def _copy_file(source: str, target: str, folder: Path, indexed: str) -> Entry | 
     entry = Entry(FILE, hash_blob(data))
     if entry.id == indexed and _create_hard_link(source, target):
         return entry
-    with _open_descriptor(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL) as new:
-        size = os.write(new, data)
+    # A file descriptor is faster than a file object for many small files.
+    descriptor = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_EXCL | getattr(os, "O_BINARY", 0), 0o600)
+    try:
+        size = os.write(descriptor, data)
+    finally:
+        os.close(descriptor)
     if size != len(data):
         raise Unreadable("the disk for temporary files is full")
     return entry
-
-
-@contextmanager
-def _open_descriptor(path: str, flags: int) -> Iterator[int]:
-    """Open a file descriptor, which is faster than a file object for many small files."""
-    descriptor = os.open(path, flags | getattr(os, "O_BINARY", 0), 0o600)
-    try:
-        yield descriptor
-    finally:
-        os.close(descriptor)
 
 
 def hash_blob(data: bytes) -> str:
@@ -390,10 +384,8 @@ def find_renames(before: Tree, after: Tree) -> dict[str, str]:
             names.remove(name)
             renames[path] = name
     taken = set(renames.values())
-    remaining_deleted, remaining_added = (
-        [path for path in deleted if path not in renames],
-        [path for path in added if path not in taken],
-    )
+    remaining_deleted = [path for path in deleted if path not in renames]
+    remaining_added = [path for path in added if path not in taken]
     if not remaining_deleted or not remaining_added or len(remaining_deleted) * len(remaining_added) > MAX_PAIRS:
         return renames
     texts = {path: _count_line_sizes(after.folder / path) for path in remaining_added}

@@ -236,7 +236,7 @@ def download(address: str, headers: Mapping[str, str] | None = None) -> Response
         with session.get(
             address, headers=headers, auth=_without_auth, allow_redirects=False, stream=True, timeout=TIMEOUT
         ) as response:
-            return read_response(response, MAX_DOWNLOAD, MAX_DOWNLOAD_SECONDS)
+            return _read_response(response.raw, MAX_DOWNLOAD, MAX_DOWNLOAD_SECONDS)
     except requests.RequestException as error:
         raise to_transport_error(error, address, "the server that stores it") from None
 
@@ -256,17 +256,13 @@ def post(address: str, body: bytes, kind: str) -> Response:
                 timeout=TIMEOUT,
             ) as response,
         ):
-            return read_response(response, MAX_BYTES, PATIENCE)
+            return _read_response(response.raw, MAX_BYTES, PATIENCE)
     except requests.RequestException as error:
         raise to_transport_error(error, address) from None
 
 
-def read_response(response: requests.Response, limit: int, patience: float) -> Response:
-    """Read a complete response. Raises RequestException."""
-    return _read_response(response.raw, limit, patience)
-
-
 def _read_response(response: urllib3.BaseHTTPResponse, limit: int, patience: float) -> Response:
+    """Read a complete response. Raises RequestException."""
     headers = {name.lower(): value for name, value in response.headers.items()}
     for name in _LIST_HEADERS & headers.keys():
         headers[name] = ", ".join(response.headers.getlist(name))

@@ -9,6 +9,7 @@ from typing import Any
 
 from msgspec import Struct
 
+from auditor.readers.der import InvalidDer, split_der
 from auditor.readers.oci.strict_json import InvalidContent
 from auditor.readers.oci.trust import Identity, is_signature
 from auditor.readers.oci.trusted_root import Authority, TrustedRoot
@@ -16,7 +17,7 @@ from auditor.readers.oci.trusted_root import Authority, TrustedRoot
 _ISSUER, _ISSUER_TEXT = "1.3.6.1.4.1.57264.1.1", "1.3.6.1.4.1.57264.1.8"
 _OTHER_NAME = "1.3.6.1.4.1.57264.1.7"
 _RUN = "1.3.6.1.4.1.57264.1.21"
-_UTF8, _SHORT = 0x0C, 0x80
+_UTF8 = 0x0C
 
 
 class CertificateIdentity(Struct, frozen=True):
@@ -183,13 +184,7 @@ def _read_run(certificate: Any) -> str:
 
 def _decode_utf8_string(data: bytes) -> str:
     """Decode a DER UTF8String. Raises ValueError."""
-    if len(data) < 2 or data[0] != _UTF8:
-        raise ValueError("no UTF8String")
-    if data[1] < _SHORT:
-        length, start = data[1], 2
-    else:
-        start = 2 + data[1] - _SHORT
-        length = int.from_bytes(data[2:start], "big")
-    if len(data) != start + length:
-        raise ValueError("no UTF8String")
-    return data[start:].decode()
+    [value] = split_der(data)
+    if value.tag != _UTF8:
+        raise InvalidDer
+    return value.content.decode()

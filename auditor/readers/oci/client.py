@@ -11,9 +11,6 @@ from contextlib import contextmanager
 from itertools import chain
 from typing import Any
 
-from msgspec import UNSET, UnsetType
-
-from auditor.model.question import AnswerType
 from auditor.readers.http import address
 from auditor.readers.http.authentication import ANONYMOUS, Authentication
 from auditor.readers.http.client import Client, Server, Transport
@@ -165,21 +162,19 @@ class Registry:
         """Return the error for a response that is neither the content nor a 404."""
         path = answer.request.partition(" ")[2].removeprefix(self.name)
         reason = f"{self.name} returned status {answer.status} for {path}."
-        hint = ""
-        unknown_server = self._login.unknown_token_server if self._login is not None else ""
-        if answer.status in {401, 403} and unknown_server:
+        if answer.status not in {401, 403}:
+            return RequestError(reason, status=answer.status)
+        if self._login is not None and (unknown_server := self._login.unknown_token_server):
             hint = (
                 f"The credentials were not sent to the unknown token server {unknown_server}. If it belongs to the registry, "
                 f"set `tokens: {unknown_server}` in `sources.registry.hosts` for {self.name}."
             )
-        elif answer.status in {401, 403}:
-            hint = self._account.problem or (
-                f"Grant {self._account.user} permission to pull the image."
-                if self._account.secret and not self._account.is_token
-                else f"Run `docker login {name_login(self._client.server.url)}` with an account that can pull the image."
-            )
-        hint_type: AnswerType | UnsetType = "source" if answer.status in {401, 403} and unknown_server else UNSET
-        return RequestError(reason, hint, hint_type=hint_type, status=answer.status)
+            return RequestError(reason, hint, hint_type="source", status=answer.status)
+        if self._account.secret and not self._account.is_token:
+            hint = f"Grant {self._account.user} permission to pull the image."
+        else:
+            hint = f"Run `docker login {name_login(self._client.server.url)}` with an account that can pull the image."
+        return RequestError(reason, self._account.problem or hint, status=answer.status)
 
 
 def _create_transport(url: str, login: Authentication) -> Transport:

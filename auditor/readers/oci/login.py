@@ -9,6 +9,7 @@ anonymous token, which is sufficient for public images.
 import re
 import threading
 import time
+from contextlib import suppress
 from typing import Any
 from urllib.parse import urlencode, urlsplit
 
@@ -150,10 +151,8 @@ class Login:
             return "", 0.0
         answer: Any = None
         if response.status == 200:
-            try:
+            with suppress(msgspec.DecodeError, RecursionError):
                 answer = msgspec.json.decode(response.body)
-            except msgspec.DecodeError, RecursionError:
-                answer = None
         token = get_text(answer, "token") or get_text(answer, "access_token")
         if not token or not token.isascii() or not token.isprintable() or " " in token:
             raise TransportError(
@@ -161,9 +160,8 @@ class Login:
                 is_retryable=True,
             )
         lifetime = get_value(answer, "expires_in")
-        return f"Bearer {token}", max(
-            lifetime if isinstance(lifetime, int) else _DEFAULT_LIFETIME, _DEFAULT_LIFETIME
-        ) - _RENEWAL_MARGIN
+        lifetime = max(lifetime, _DEFAULT_LIFETIME) if isinstance(lifetime, int) else _DEFAULT_LIFETIME
+        return authentication.bearer(token), lifetime - _RENEWAL_MARGIN
 
 
 def parse_challenges(header: str) -> dict[str, dict[str, str]]:

@@ -1,7 +1,6 @@
 """Parse signed or untrusted data strictly: JSON without duplicate keys, and base64 without other characters."""
 
 import base64
-import binascii
 import contextlib
 import json
 import re
@@ -77,10 +76,8 @@ def decode_base64(text: Any, *, url_safe: bool = False) -> bytes:
             text += "=" * (-len(text) % 4)
         with contextlib.suppress(msgspec.ValidationError):
             return msgspec.convert(text, bytes)  # stricter than the standard library, and four times as fast
-        try:
+        with contextlib.suppress(ValueError):
             return base64.b64decode(text, validate=True)
-        except binascii.Error, ValueError:
-            pass
     raise InvalidContent("it contains invalid base64")
 
 

@@ -13,10 +13,10 @@ from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 
 DEFAULT_REGISTRY = "docker.io"
 _HUB_NAMES = frozenset({"docker.io", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com"})
-_HEX = frozenset("0123456789abcdef")
-_ALGORITHMS = {"sha256": 64, "sha512": 128}
-_LOWER = frozenset(string.ascii_lowercase + string.digits)
-_TAG = frozenset(string.ascii_letters + string.digits + "_.-")
+_DIGEST = re.compile(r"sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128}")
+_TAG = re.compile(r"\w[\w.-]{0,127}", re.ASCII)
+_REPOSITORY = re.compile(r"[a-z0-9]++(?:(?:[./]|__?|-++)[a-z0-9]++)*+")
+"""Lower-case letters and digits, separated by one `/` or `.`, one or two `_`, or any number of `-`."""
 _FULL_DIGEST = re.compile(r"(sha256:[0-9a-f]{12})[0-9a-f]{52}")
 _ACCOUNT_REGISTRY = re.compile(r"\.dkr\.ecr\.|-docker\.pkg\.dev$|\.azurecr\.io$|\.ocir\.io$")
 """Registries that belong to one customer of a cloud provider."""
@@ -76,7 +76,7 @@ def parse(text: str) -> Image:
     if tag is not None and not is_tag(tag):
         raise NotAnImage("the text after `:` is not a valid tag")
     registry, repository = _split_registry(name)
-    if not _is_repository(repository):
+    if not _REPOSITORY.fullmatch(repository):
         raise NotAnImage("invalid repository name" if repository else "empty")
     return Image(registry, repository, tag or "", digest or "")
 
@@ -155,13 +155,12 @@ def _normalize_name(name: str) -> str:
 
 def is_digest(text: str) -> bool:
     """Return whether the text is `sha256:` or `sha512:` and the right number of lower-case hexadecimal digits."""
-    algorithm, _, value = text.partition(":")
-    return len(value) == _ALGORITHMS.get(algorithm) and _HEX.issuperset(value)
+    return _DIGEST.fullmatch(text) is not None
 
 
 def is_tag(text: str) -> bool:
     """Return whether the text is a valid tag: at most 128 characters, not beginning with `.` or `-`."""
-    return 0 < len(text) <= 128 and text[0] not in ".-" and _TAG.issuperset(text)
+    return _TAG.fullmatch(text) is not None
 
 
 def _split_registry(name: str) -> tuple[str, str]:
@@ -180,26 +179,6 @@ def _split_registry(name: str) -> tuple[str, str]:
 
 def _add_library(name: str) -> str:
     return f"library/{name}" if name else ""
-
-
-def _is_repository(name: str) -> bool:
-    return bool(name) and all(_is_component(part) for part in name.split("/"))
-
-
-def _is_component(part: str) -> bool:
-    """Return whether a part consists of lower-case letters and digits, separated by one `.`, one or two `_`, or any
-    number of `-`."""
-    if not part or part[0] not in _LOWER or part[-1] not in _LOWER:
-        return False
-    separator = ""
-    for character in part:
-        if character in _LOWER:
-            separator = ""
-        else:
-            separator += character
-            if separator not in {".", "_", "__"} and separator.strip("-"):
-                return False
-    return True
 
 
 def shorten_digests(text: str) -> str:

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from os.path import commonpath
 
 from auditor.analysis.kubernetes.objects import Object
+from auditor.model.record import group_by
 from auditor.readers.text.yaml import Node
 
 _GROUPS = ".toolkit.fluxcd.io"
@@ -15,10 +16,8 @@ class FluxSources:
     """The objects of Flux that others can refer to."""
 
     def __init__(self, objects: Iterable[Object] = ()) -> None:
-        self._objects: dict[tuple[str, str], list[Object]] = {}
-        for obj in objects:
-            if obj.group.endswith(_GROUPS):
-                self._objects.setdefault((obj.kind, obj.name), []).append(obj)
+        own = (obj for obj in objects if obj.group.endswith(_GROUPS))
+        self._objects = group_by(own, lambda obj: (obj.kind, obj.name))
 
     def find(self, kind: str, reference: Node | None, user: Object) -> list[Object]:
         """Return the objects that a reference can mean. `kind` applies if the reference has none.

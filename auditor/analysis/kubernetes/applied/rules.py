@@ -15,6 +15,7 @@ from auditor.analysis.kubernetes.applied.sources import AppliedSource
 from auditor.analysis.scope.declared import matches_any
 from auditor.analysis.vocabulary.stages import ends_with_production
 from auditor.model.facts.deliveries import DeliveryResult
+from auditor.model.record import group_by
 
 
 class Case(NamedTuple):
@@ -192,10 +193,7 @@ class ProductionTable:
 
     @cached_property
     def by_namespace(self) -> dict[str, list[AppliedSource]]:
-        by_namespace: dict[str, list[AppliedSource]] = {}
-        for source in self._sources:
-            by_namespace.setdefault(source.namespace, []).append(source)
-        return by_namespace
+        return group_by(self._sources, lambda source: source.namespace)
 
 
 def _list_keys(source: AppliedSource) -> Iterator[tuple[tuple[str, ...], str]]:

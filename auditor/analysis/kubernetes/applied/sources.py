@@ -240,14 +240,8 @@ def resolve_values_file(path: str, release: Release, chart: str) -> str:
     if reference.startswith("$"):
         sources = [source for _, _, source in deployed_sources(release.object)]
         same_repository = {source.text_at("repoURL") for source in sources if source.text_at("path") == release.path}
-        return (
-            normpath(rest)
-            if any(
-                source.text_at("ref") == reference[1:] and source.text_at("repoURL") in same_repository
-                for source in sources
-            )
-            else path
-        )
+        named = (source for source in sources if source.text_at("ref") == reference[1:])
+        return normpath(rest) if any(source.text_at("repoURL") in same_repository for source in named) else path
     if EXTERNAL_FILE.match(path):
         return remove_credentials(path)
     return normpath(

@@ -12,6 +12,7 @@ from auditor.analysis.kubernetes.applied.walk import find_applied_parents, find_
 from auditor.analysis.kubernetes.definitions import parse_manifest
 from auditor.analysis.kubernetes.names import listed_files
 from auditor.analysis.kubernetes.objects import objects
+from auditor.model.record import group_by
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import TextError
 
@@ -46,10 +47,7 @@ class WrittenDeliveries:
 
     def build_table(self, sources: Sequence[AppliedSource]) -> ProductionTable:
         """Return the decisions for these deliveries."""
-        by_folder: dict[Path, list[AppliedSource]] = {}
-        for source in sources:
-            if source.path:
-                by_folder.setdefault(source.folder, []).append(source)
+        by_folder = group_by((source for source in sources if source.path), lambda source: source.folder)
 
         def list_ends(source: AppliedSource) -> Iterator[bool]:
             """Yield for each way in which the object reaches a cluster whether this is another environment."""

@@ -105,26 +105,16 @@ def _add_operations(step: Step, operations: list[Operation], dialect: str) -> No
     _check_branches(step, branches)
     created = set()
     for index, statement_action in reversed(list(enumerate(step.statement_actions))):
-        if statement_action.action.verb.startswith("rename") and statement_action.action.to == (
-            statement_action.action.column or statement_action.action.name
-        ):
+        action = statement_action.action
+        if action.verb.startswith("rename") and action.to == (action.column or action.name):
             if dialect not in {"sqlite", "tsql"}:
-                _add_unknown_change(
-                    step,
-                    f"the effect of changing the case of `{statement_action.action.to}` is unknown",
-                    statement_action.line,
-                )
-        elif statement_action.action.verb == "create":
-            created.add(statement_action.action.name)
-        elif (
-            statement_action.action.verb == "drop"
-            and statement_action.action.kind in {"table", "view"}
-            and statement_action.action.name not in created
-        ):
+                reason = f"the effect of changing the case of `{action.to}` is unknown"
+                _add_unknown_change(step, reason, statement_action.line)
+        elif action.verb == "create":
+            created.add(action.name)
+        elif action.verb == "drop" and action.kind in {"table", "view"} and action.name not in created:
             # Despite IF EXISTS, the table counts as existing, because packages and schema dumps also create tables.
-            step.statement_actions[index] = replace(
-                statement_action, action=replace(statement_action.action, lenient=False)
-            )
+            step.statement_actions[index] = replace(statement_action, action=replace(action, lenient=False))
 
 
 def _check_branches(step: Step, branches: list[int]) -> None:

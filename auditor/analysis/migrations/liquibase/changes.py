@@ -21,6 +21,7 @@ _DROPS = {
     "dropSynonym": ("synonym", "synonymName"),
 }
 _RENAMES = {
+    "renameTable": ("table", "oldTableName", "newTableName"),
     "renameView": ("view", "oldViewName", "newViewName"),
     "renameSequence": ("sequence", "oldSequenceName", "newSequenceName"),
 }
@@ -74,23 +75,14 @@ def _change(change: Element) -> Iterator[Action]:
             if name:
                 yield Action("drop column", "table", table, normalize_name(name))
     elif kind == "mergeColumns":
-        yield Action(
-            "add column",
-            "table",
-            table,
-            normalize_name(change.get("finalColumnName")),
-            columns=(_merge_column(change),),
-        )
+        merged = Column(normalize_name(change.get("finalColumnName")), parse_type(change.get("finalColumnType")))
+        yield Action("add column", "table", table, merged.name, columns=(merged,))
         for key in ("column1Name", "column2Name"):
-            if normalize_name(change.get(key)) != normalize_name(change.get("finalColumnName")):
-                yield Action("drop column", "table", table, normalize_name(change.get(key)))
+            if (name := normalize_name(change.get(key))) != merged.name:
+                yield Action("drop column", "table", table, name)
     elif kind == "renameColumn":
         names = normalize_name(change.get("oldColumnName")), normalize_name(change.get("newColumnName"))
         yield Action("rename column", "table", table, *names)
-    elif kind == "renameTable":
-        yield Action(
-            "rename", "table", normalize_name(change.get("oldTableName")), to=normalize_name(change.get("newTableName"))
-        )
     elif kind == "modifyDataType":
         yield Action("type", "table", table, column, type=parse_type(change.get("newDataType")))
     elif kind in _SIMPLE:
@@ -129,10 +121,6 @@ def only_rewords(change: Element) -> bool:
     return change.name == "modifySql" and all(
         child.name in _REWORDS and not any(map(_DANGER.search, child.attributes.values())) for child in change.children
     )
-
-
-def _merge_column(change: Element) -> Column:
-    return Column(normalize_name(change.get("finalColumnName")), parse_type(change.get("finalColumnType")))
 
 
 def _column(element: Element) -> Column:

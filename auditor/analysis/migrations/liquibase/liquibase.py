@@ -21,6 +21,7 @@ from auditor.analysis.migrations.sql.reading import dialect
 from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import Folder, Statement, StatementAction, Step
 from auditor.model.ids import join_id
+from auditor.model.record import group_by
 from auditor.readers.text.document import Document
 from auditor.readers.text.files import MAX_BYTES, Unreadable
 from auditor.readers.text.yaml import Node, TextError, parse
@@ -64,10 +65,7 @@ class Changelogs(Struct, dict=True):
     @cached_property
     def _by_name(self) -> dict[str, list[str]]:
         """Return the paths of all files by file name."""
-        paths: dict[str, list[str]] = {}
-        for file in self.files:
-            paths.setdefault(posixpath.basename(file), []).append(file)
-        return paths
+        return group_by(self.files, posixpath.basename)
 
     def folders(self, changelogs: list[str]) -> list[Folder]:
         """Return a folder for each changelog that no other changelog includes."""
@@ -149,13 +147,8 @@ class Changelogs(Struct, dict=True):
         """Return the files that an include refers to, and the reason if there are none."""
         if entry.name not in {"include", "includeAll"}:
             return [], ""
-        reference = (
-            (entry.get("file") or entry.get("path"))
-            .strip()
-            .removeprefix("classpath:")
-            .removeprefix("classpath*:")
-            .lstrip("/")
-        )
+        written = (entry.get("file") or entry.get("path")).strip()
+        reference = written.removeprefix("classpath:").removeprefix("classpath*:").lstrip("/")
         if not reference or "${" in reference:
             return [], f"the files that `{reference}` includes are unknown"
         relative = entry.get("relativeToChangelogFile").lower() == "true"
@@ -233,13 +226,9 @@ class Changelogs(Struct, dict=True):
         )
         step = Step(identity, file, names, name, None, document, entry.line)
         step.has_transaction = entry.get("runInTransaction").lower() != "false"
-        for comment in [
-            entry.get("labels"),
-            entry.get("comment"),
-            *[child.text for child in entry.children if child.name == "comment"],
-        ]:
-            if comment:
-                step.comments.append((comment, document.at(line=entry.line, column=1)))
+        comments = [child.text for child in entry.children if child.name == "comment"]
+        for comment in filter(None, [entry.get("labels"), entry.get("comment"), *comments]):
+            step.comments.append((comment, document.at(line=entry.line, column=1)))
         relevant = [change for change in changes_of(entry) if change.name not in {"include", *_ASIDE}]
         makes = all(change.name in {"createTable", "addColumn", "createIndex", "modifySql"} for change in relevant)
         for change in relevant:
@@ -333,11 +322,8 @@ def _find_sql_file_changes(entry: Element) -> list[Element]:
 
 def changes_of(entry: Element) -> list[Element]:
     """Return the changes of a changeset, including those in a `changes` list."""
-    out = [child for child in entry.children if child.name != "changes"]
-    for child in entry.children:
-        if child.name == "changes":
-            out += child.children
-    return out
+    listed = [change for child in entry.children if child.name == "changes" for change in child.children]
+    return [child for child in entry.children if child.name != "changes"] + listed
 
 
 def read(file: str, data: bytes) -> list[Element]:
@@ -349,15 +335,11 @@ def read(file: str, data: bytes) -> list[Element]:
         if is_too_large(text):
             raise TextError(f"larger than {MAX_BYTES // 1024} KiB, even without its rows", 0, 0)
         return _parse_formatted_sql(text)
-    entries: list[Element] = []
-    for node in parse(data):
-        for item in node.children("databaseChangeLog"):
-            for name, value in item.pairs():
-                entries.append(_element(name, value))
-    return entries
+    items = (item for node in parse(data) for item in node.children("databaseChangeLog"))
+    return [_element(name, value) for item in items for name, value in item.pairs()]
 
 
-def _element(name: str, node: Node, level: int = 0) -> Element:
+def _element(name: str, node: Node) -> Element:
     """Convert a mapping to the element that the XML format uses for it."""
     element = Element(name, {}, node.line)
     if node.kind == "scalar":
@@ -368,11 +350,11 @@ def _element(name: str, node: Node, level: int = 0) -> Element:
             if key in {"comment", "where"}:
                 element.children.append(Element(key, {}, value.line, element.attributes[key]))
         elif value.kind == "map":
-            element.children.append(_element(key, value, level + 1))
+            element.children.append(_element(key, value))
         else:
             inner = Element(key, {}, value.line)
             for item in value.children():
-                inner.children += [_element(child_name, child, level + 1) for child_name, child in item.pairs()]
+                inner.children += [_element(child_name, child) for child_name, child in item.pairs()]
             element.children.append(inner)
     return element
 

@@ -55,12 +55,12 @@ class _Tree:
         raise XmlError("it declares entities, which are not expanded", self.parser.CurrentLineNumber)
 
     def flush(self) -> None:
-        self.stack[-1].text += "".join(self.held)
-        self.held.clear()
+        if self.held:
+            self.stack[-1].text += "".join(self.held)
+            self.held.clear()
 
     def start(self, name: str, attributes: dict[str, str]) -> None:
-        if self.held:
-            self.flush()
+        self.flush()
         self.count += 1
         if len(self.stack) > MAX_DEPTH or self.count > MAX_NODES:
             raise XmlError("it is too large or nested too deeply", self.parser.CurrentLineNumber)
@@ -71,8 +71,7 @@ class _Tree:
         self.stack.append(element)
 
     def end(self, _: str) -> None:
-        if self.held:
-            self.flush()
+        self.flush()
         self.stack.pop()
 
 

@@ -118,10 +118,8 @@ class Operations:
         action = replace(action, of_model=_model_name(action))
         if not self.app:
             return action
-        return replace(action, name=f"{self.app}_{action.name}", to=self._table(action))
-
-    def _table(self, action: ModelAction) -> str:
-        return f"{self.app}_{action.to}" if action.to and action.verb == "rename" else action.to
+        to = f"{self.app}_{action.to}" if action.to and action.verb == "rename" else action.to
+        return replace(action, name=f"{self.app}_{action.name}", to=to)
 
 
 def _model_name(action: ModelAction) -> str:

@@ -30,14 +30,9 @@ def _literals(node: ast.ClassDef) -> dict[str, object]:
     """Return the attributes of a class that are literals."""
     values: dict[str, object] = {}
     for statement in node.body:
-        targets = (
-            statement.targets
-            if isinstance(statement, ast.Assign)
-            else [statement.target]
-            if isinstance(statement, ast.AnnAssign)
-            else []
-        )
-        value = getattr(statement, "value", None)
-        if isinstance(value, ast.Constant):
-            values |= {target.id: value.value for target in targets if isinstance(target, ast.Name)}
+        match statement:
+            case ast.Assign(targets, ast.Constant(value)):
+                values |= {target.id: value for target in targets if isinstance(target, ast.Name)}
+            case ast.AnnAssign(ast.Name(name), _, ast.Constant(value)):
+                values[name] = value
     return values

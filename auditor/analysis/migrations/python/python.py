@@ -88,13 +88,9 @@ def _module(tree: ast.Module, script: Script, app: str) -> None:
                 script.revision = str(literal(node.value))
             elif name == "down_revision":
                 parents = literal(node.value)
-                script.after = (
-                    tuple(map(str, parents))
-                    if isinstance(parents, tuple | list)
-                    else (str(parents),)
-                    if parents
-                    else ()
-                )
+                if not isinstance(parents, tuple | list):  # only a merge has several
+                    parents = [parents] if parents else []
+                script.after = tuple(map(str, parents))
             elif name in _ENTRIES:
                 script.errors.append((f"the effect of `{name}` is unknown", node.lineno))
         elif isinstance(node, ast.ImportFrom):
@@ -127,13 +123,13 @@ def _operate(call: ast.Call, table: str) -> Iterator[Action]:
         raise (UnknownChange if name in CHANGING_METHODS else Opaque)(f"the effect of `{name}` is unknown")
 
 
-def _place(call: ast.Call, table: str, place: int = 0) -> tuple[str, int]:
+def _place(call: ast.Call, table: str) -> tuple[str, int]:
     """Return the table of an operation and the position of the next argument."""
     if table:
-        return table, place
+        return table, 0
     schema = literal(argument(call, -1, "schema"))
-    name = written_name(call, place, "table_name")
-    return join_qualified_name([str(schema), name]) if schema else name, place + 1
+    name = written_name(call, 0, "table_name")
+    return join_qualified_name([str(schema), name]) if schema else name, 1
 
 
 def _column(call: Tree | None) -> Column:

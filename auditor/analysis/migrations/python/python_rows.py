@@ -97,10 +97,9 @@ def constants(tree: ast.Module) -> dict[str, Any]:
     """Return the literal values of module variables that are assigned only once."""
     values = {}
     for node in tree.body:
-        target = node.targets[0] if isinstance(node, ast.Assign) else None
-        value = literal(node.value) if isinstance(node, ast.Assign) else None
-        if isinstance(target, ast.Name) and value is not None:
-            values[target.id] = value
+        match node:
+            case ast.Assign([ast.Name(name), *_]) if (value := literal(node.value)) is not None:
+                values[name] = value
     nodes = ast.walk(tree) if values else ()
     assignments = Counter(
         node.id for node in nodes if isinstance(node, ast.Name) and not isinstance(node.ctx, ast.Load)
@@ -379,16 +378,9 @@ class Code:
             case ast.BinOp(op=ast.Add()):
                 return [part + suffix for part in self.sql(node.left) for suffix in self.sql(node.right)][:100]
             case ast.Call() if method_name(node) in _WRAPS:
-                is_method = isinstance(node.func, ast.Attribute) and method_name(node) not in {
-                    "text",
-                    "dedent",
-                    "cleandoc",
-                    "SQL",
-                }
-                inner = (
-                    node.func.value if is_method and isinstance(node.func, ast.Attribute) else argument(node, 0, "text")
-                )
-                texts = self.sql(inner)
+                receiver = node.func.value if isinstance(node.func, ast.Attribute) else None
+                takes_text = receiver is None or method_name(node) in {"text", "dedent", "cleandoc", "SQL"}
+                texts = self.sql(argument(node, 0, "text") if takes_text else receiver)
                 return [re.sub(r"\{\w*\}", MADE_UP, text) for text in texts] if method_name(node) == "format" else texts
         raise Opaque("the SQL that it runs is not written explicitly")
 

@@ -356,9 +356,9 @@ class FolderHistories(Struct):
                 self._found[key] = error
         return self._found[key]
 
-    def read(self) -> list[Line | Unreadable]:
-        """Return the histories that were read so far."""
-        return list(self._found.values())
+    def has_history(self) -> bool:
+        """Return whether any history was read so far."""
+        return any(isinstance(past, Line) for past in self._found.values())
 
     def hashes_before_period(self, folder: Folder, *, older: bool) -> set[int]:
         """Return the content hashes of migrations that a release contained before the audit period.

@@ -5,6 +5,7 @@ import ast
 import re
 import warnings
 from collections.abc import Container, Iterable, Iterator
+from itertools import accumulate
 
 from msgspec import Struct
 from msgspec.structs import replace
@@ -114,9 +115,7 @@ def _python(text: str) -> Iterator[ModelDeclaration]:
             tree = ast.parse(text)
     except SyntaxError, ValueError, RecursionError, MemoryError:
         return
-    lines = [0]
-    for line in text.split("\n"):
-        lines.append(lines[-1] + len(line) + 1)
+    lines = list(accumulate((len(line) + 1 for line in text.split("\n")), initial=0))
 
     def span(node: ast.stmt) -> Span:
         """Return whole lines, because columns count bytes."""
@@ -144,19 +143,11 @@ def _python(text: str) -> Iterator[ModelDeclaration]:
 def _python_table(node: ast.ClassDef) -> str:
     """Return the table of a class, "" if it is not a model. Without `db_table`, Django uses the name of the class
     after that of the app."""
-    for statement in (
-        *node.body,
-        *(option for inner in node.body if isinstance(inner, ast.ClassDef) for option in inner.body),
-    ):
-        if isinstance(statement, ast.Assign) and getattr(statement.targets[0], "id", "") in {
-            "__tablename__",
-            "db_table",
-        }:
-            return (
-                statement.value.value
-                if isinstance(statement.value, ast.Constant) and isinstance(statement.value.value, str)
-                else ""
-            )
+    options = [option for inner in node.body if isinstance(inner, ast.ClassDef) for option in inner.body]
+    for statement in (*node.body, *options):
+        match statement:
+            case ast.Assign([ast.Name("__tablename__" | "db_table"), *_], value):
+                return value.value if isinstance(value, ast.Constant) and isinstance(value.value, str) else ""
     bases = [getattr(base, "attr", getattr(base, "id", "")) for base in node.bases]
     return node.name if any(base.endswith("Model") for base in bases) else ""
 

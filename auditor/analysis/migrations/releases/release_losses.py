@@ -25,11 +25,7 @@ _HARMLESS = frozenset(["create", "add value", "default", "optional", "constraint
 
 def may_take(steps: Iterable[Step]) -> bool:
     """Return whether any migration does more than add objects."""
-    return any(
-        statement_action.action.verb not in _HARMLESS and not _adds(statement_action.action)
-        for step in steps
-        for statement_action in step.statement_actions
-    )
+    return any(action.verb not in _HARMLESS and not _adds(action) for step in steps for action in step.actions)
 
 
 def _adds(action: Action) -> bool:
@@ -39,16 +35,10 @@ def _adds(action: Action) -> bool:
 def is_schema_dump(folder: Folder, folders: Iterable[Folder]) -> bool:
     """Return whether a folder contains only a dump of the schema that migrations in other folders create. Code
     generators read such dumps, and new databases are created from them."""
-    actions = [statement_action.action for step in folder.steps for statement_action in step.statement_actions]
+    actions = [action for step in folder.steps for action in step.actions]
     tables = {action.name for action in actions if action.verb == "create" and action.kind == "table"}
-    created = {
-        statement_action.action.name
-        for source in folders
-        if source is not folder
-        for step in source.steps
-        for statement_action in step.statement_actions
-        if statement_action.action.verb == "create"
-    }
+    other_steps = (step for other in folders if other is not folder for step in other.steps)
+    created = {action.name for step in other_steps for action in step.actions if action.verb == "create"}
     return bool(tables) and tables <= created and not any(action.verb in _MOVES for action in actions)
 
 
@@ -59,12 +49,7 @@ _MOVES = TAKES | {"add column", "column", "type"}
 def databases(folder: Folder) -> list[Folder]:
     """Return a copy of the folder for each database to which some of its statements are limited, or else the folder
     itself."""
-    names = {
-        database
-        for step in folder.steps
-        for statement_action in step.statement_actions
-        for database in statement_action.only
-    } & KNOWN
+    names = {name for step in folder.steps for each in step.statement_actions for name in each.only} & KNOWN
     return [replace(folder, database=database) for database in sorted(names)] or [folder]
 
 

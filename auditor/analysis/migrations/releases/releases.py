@@ -18,6 +18,7 @@ from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
 from auditor.analysis.migrations.releases.deployment_tags import find_other_tags, names_backup, names_test_environment
 from auditor.analysis.migrations.repository_reader import MAX_DUMP
 from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, names_other_environment
+from auditor.model.record import group_by
 from auditor.readers.filter_patterns import selects_tag
 from auditor.readers.git.checkout import find_branch, find_default_branch
 from auditor.readers.git.tags import list_tags
@@ -113,11 +114,7 @@ class Release(Struct, frozen=True):
 def _version(tag: str) -> tuple[int, ...]:
     """Return the version numbers of a tag, without those of a pre-release and without trailing zeros."""
     match = _VERSION.fullmatch(tag)
-    numbers = (
-        [int(number[:18]) for number in re.findall(r"\d+", _date_prefix(match) + match["version"])]
-        if match is not None
-        else []
-    )
+    numbers = list(_numbers(_date_prefix(match) + match["version"])) if match is not None else []
     while numbers and numbers[-1] == 0:
         numbers.pop()
     return tuple(numbers)
@@ -145,21 +142,19 @@ _SERIES = 3
 def _in_order(releases: list[Release]) -> list[Release]:
     """Sort releases by version. If the tags changed to a new naming scheme, its releases come last, even with lower
     numbers."""
-    series: dict[str, list[Release]] = {}
-    for release in sorted(releases, key=lambda release: _number(release.tag)):
-        match = _VERSION.fullmatch(release.tag)
-        series.setdefault(release.tag[: match.start("version")].lower() if match is not None else "", []).append(
-            release
-        )
-    latest = max(series.values(), key=lambda group: max(release.time for release in group), default=[])
-    older = [release for group in series.values() if group is not latest for release in group]
-    if (
-        len(latest) >= _SERIES
-        and older
-        and min(release.time for release in latest) > max(release.time for release in older)
-    ):
+    ordered = sorted(releases, key=lambda release: _number(release.tag))
+    series = group_by(ordered, _find_scheme).values()
+    latest = max(series, key=lambda group: max(map(_TIME, group)), default=[])
+    older = [release for group in series if group is not latest for release in group]
+    if len(latest) >= _SERIES and older and min(map(_TIME, latest)) > max(map(_TIME, older)):
         return [*_in_order(older), *latest]
-    return sorted(releases, key=lambda release: _number(release.tag))
+    return ordered
+
+
+def _find_scheme(release: Release) -> str:
+    """Return the text before the version in a tag."""
+    match = _VERSION.fullmatch(release.tag)
+    return release.tag[: match.start("version")].lower() if match is not None else ""
 
 
 class Releases:
@@ -278,7 +273,7 @@ class Releases:
         if not branch:
             return []
         self.deployed_branch = branch
-        tagged = {self._target(tag) for tag in tags}
+        tagged = {self._peel(tag)[0] for tag in tags}
         merges, older, next_time = list[Release](), 0, 0
         while identity and older < self._older:
             tree, time, parent = self._commit(identity)
@@ -296,7 +291,7 @@ class Releases:
         release on GitHub, or a condition skips them.
         """
         by_commit = {
-            self._target(tags[tag]): tag
+            self._peel(tags[tag])[0]: tag
             for tag in sorted(tags, key=_number)
             if any(selects_tag(patterns, tag) for patterns in self._tag_filters)
             and not (tag in commits or names_test_environment(tag) or _is_prerelease(tag))
@@ -328,7 +323,7 @@ class Releases:
 
     def _list_deployments(self, root: Path, tags: dict[str, str]) -> list[Release]:
         """Return deployments in the order of their commits on the default branch, or by time if that branch has none."""
-        by_commit = {self._target(identity): tag for tag, identity in sorted(tags.items())}
+        by_commit = {self._peel(identity)[0]: tag for tag, identity in sorted(tags.items())}
         deployed: list[Release] = []
         identity = find_default_branch(root)[1] if tags else ""
         for _ in range(MAX_COMMITS):
@@ -341,15 +336,15 @@ class Releases:
         releases = [Release(tag, *self._root(tags[tag])) for tag in by_commit.values()] if not deployed else []
         return deployed[::-1] or sorted(releases, key=lambda release: release.time)
 
-    def _target(self, identity: str) -> str:
-        """Return the commit that a tag refers to."""
+    def _peel(self, identity: str) -> tuple[str, int, bytes]:
+        """Return the ID, kind and content of the object that a tag refers to, directly or through other tags."""
         for _ in range(8):
             kind, data = self._object(identity)
             target = re.search(rb"\Aobject ([0-9a-f]{40})\n", data) if kind == _TAG else None
             if target is None:
                 break
             identity = target[1].decode()
-        return identity
+        return identity, kind, data
 
     def _on_branch(self, root: Path) -> Release:
         """Return the state of the default branch at the start of the audit period, or the first commit of a younger
@@ -407,10 +402,8 @@ class Releases:
         levels of subfolders. Raises Unreadable.
         """
         old_entries, new_entries = (self._tree(identity) if identity else {} for identity in (old, new))
-        removed, added = (
-            dict(old_entries.items() - new_entries.items()),
-            dict(new_entries.items() - old_entries.items()),
-        )
+        removed = dict(old_entries.items() - new_entries.items())
+        added = dict(new_entries.items() - old_entries.items())
         for name in sorted(removed.keys() | added.keys()):
             before, after = removed.get(name, ("", False)), added.get(name, ("", False))
             if depth and (before[1] or after[1]):
@@ -453,20 +446,12 @@ class Releases:
         }
         return children, 300 * len(children)  # approximate bytes
 
-    def _root(self, identity: str) -> tuple[str, int]:
-        """Return the tree that a tag refers to, directly or through other tags, and its commit time. Raises
-        Unreadable."""
-        for _ in range(8):
-            kind, data = self._object(identity)
-            if kind == _TREE:
-                return identity, 0
-            if kind == _COMMIT:
-                return self._commit(identity, data)[:2]
-            target = re.search(rb"\Aobject ([0-9a-f]{40})\n", data)
-            if kind != _TAG or target is None:
-                break
-            identity = target[1].decode()
-        raise Unreadable("a tag does not refer to a commit")
+    def _root(self, tag: str) -> tuple[str, int]:
+        """Return the tree that a tag refers to, and its commit time. Raises Unreadable."""
+        identity, kind, data = self._peel(tag)
+        if kind not in {_TREE, _COMMIT}:
+            raise Unreadable("a tag does not refer to a commit")
+        return self._commit(identity, data)[:2] if kind == _COMMIT else (identity, 0)
 
     def _commit(self, identity: str, data: bytes = b"") -> tuple[str, int, str]:
         """Return the tree of a commit, its time and its first parent, which is empty for the first commit. Raises

@@ -316,6 +316,7 @@ class _Migration:
     def _run_plain_call(self, node: Node, statement: Node) -> None:
         call = self._call(node)
         table = self.block_tables[-1] if self.block_tables else None
+        is_variable = (receiver := node.child_by_field_name("receiver")) is not None and receiver.type == "identifier"
         if table is not None and call.receiver == table.variable:
             if table.columns is not None:
                 table.columns.extend(new_columns(call))
@@ -324,9 +325,7 @@ class _Migration:
                 self._add(action, statement)
         elif not call.receiver and call.name in self.methods:
             self._run_method(call)
-        elif (model := self._model_with_all_rows(node)) and (
-            self._has_variable(node) or not self._changes_some_rows(statement)
-        ):
+        elif (model := self._model_with_all_rows(node)) and (is_variable or not self._changes_some_rows(statement)):
             self._change_all_rows(model, node, call, statement)
         elif call.name in _DELETE_ROW and call.receiver in self.records:
             return  # it deletes only some rows
@@ -365,11 +364,6 @@ class _Migration:
         if _method(node) not in {"delete_all", "destroy_all", "update_all"}:
             return ""
         return self._model_of(receiver)
-
-    def _has_variable(self, node: Node) -> bool:
-        """Return whether a call has a variable as its receiver."""
-        receiver = node.child_by_field_name("receiver")
-        return receiver is not None and receiver.type == "identifier"
 
     def _model_of(self, receiver: Node | None) -> str:
         """Return the model whose rows an expression contains, "" if these are not all rows."""
@@ -442,14 +436,9 @@ class _Migration:
             return code[position:].decode(errors="replace")
         parts = []
         for descendant in descendants(node):
-            if (
-                descendant.type in {"comment", "heredoc_beginning", "heredoc_body"}
-                and descendant.start_byte - offset >= position
-            ):
-                parts += [
-                    code[position : descendant.start_byte - offset],
-                    b"..." if descendant.type == "heredoc_beginning" else b"",
-                ]
+            begin = descendant.start_byte - offset
+            if descendant.type in {"comment", "heredoc_beginning", "heredoc_body"} and begin >= position:
+                parts += [code[position:begin], b"..." if descendant.type == "heredoc_beginning" else b""]
                 position = descendant.end_byte - offset
         return b"".join([*parts, code[position:]]).decode(errors="replace")
 

@@ -1,7 +1,7 @@
 """Convert schema operations of Active Record to actions."""
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from msgspec import Struct
@@ -27,6 +27,7 @@ _TYPES = {
 }
 _INTEGERS = {1: "smallint", 2: "smallint", 3: "int", 4: "int", 5: "bigint", 6: "bigint", 7: "bigint", 8: "bigint"}
 """Type of an integer column by its `limit` in bytes."""
+_GENERATED_TYPES = frozenset({"bigserial", "primary_key", "serial", "virtual"})
 _NO_COLUMNS = _LISTS.words("methods_without_columns")
 """Methods of a table in a block that change no column."""
 _IN_CHANGE_TABLE = {
@@ -53,10 +54,14 @@ class Call(Struct):
 
     def text(self, index: int, *, lower: bool = True) -> str:
         """Return an argument that must be a literal text. Raises Opaque."""
-        value = self.values[index] if index < len(self.values) else UNREAD
+        value = self.value(index)
         if not isinstance(value, str):
             raise UnknownChange(f"a name in `{self.code}` is not written explicitly")
         return value.lower() if lower else value
+
+    def value(self, index: int) -> Any:
+        """Return an argument, UNREAD if it is missing."""
+        return self.values[index] if index < len(self.values) else UNREAD
 
     def texts(self, start: int) -> list[str]:
         """Return all arguments from `start` on, which must be literal texts. Raises Opaque."""
@@ -97,12 +102,7 @@ def adapt_types(action: Action, dialect: str) -> Action:
 
 
 def _column(name: str, column_type: object, options: dict[str, Any]) -> Column:
-    has_default = options.get("default") not in (None, UNREAD) or column_type in {
-        "bigserial",
-        "primary_key",
-        "serial",
-        "virtual",
-    }
+    has_default = options.get("default") not in (None, UNREAD) or column_type in _GENERATED_TYPES
     return Column(
         name,
         _type(column_type, options),
@@ -136,7 +136,7 @@ def new_columns(call: Call) -> list[Column]:
     if call.name in {"references", "belongs_to"}:
         return [column for name in call.texts(0) for column in _reference_columns(name, call.named)]
     if call.name == "column":
-        return [_column(call.text(0), call.values[1] if len(call.values) > 1 else None, call.named)]
+        return [_column(call.text(0), call.value(1), call.named)]
     return [_column(name, call.name, call.named) for name in call.texts(0)]
 
 
@@ -184,10 +184,6 @@ def _add(call: Call, columns: list[Column]) -> Iterator[Action]:
         yield Action("add column", "table", call.text(0), column.name, columns=(column,), lenient=lenient)
 
 
-def _add_column(call: Call) -> Iterator[Action]:
-    return _add(call, [_column(call.text(1), call.values[2] if len(call.values) > 2 else None, call.named)])
-
-
 def _add_columns(call: Call) -> Iterator[Action]:
     return _add(call, [_column(name, call.named.get("type"), call.named) for name in call.texts(1)])
 
@@ -196,34 +192,14 @@ def _add_reference(call: Call) -> Iterator[Action]:
     return _add(call, _reference_columns(call.text(1), call.named))
 
 
-def _add_timestamps(call: Call) -> Iterator[Action]:
-    return _add(call, _timestamp_columns(call.named))
-
-
 def _remove(call: Call, columns: list[str]) -> Iterator[Action]:
     lenient = call.named.get("if_exists") is True
     for column in columns:
         yield Action("drop column", "table", call.text(0), column, lenient=lenient)
 
 
-def _remove_column(call: Call) -> Iterator[Action]:
-    return _remove(call, [call.text(1)])
-
-
-def _remove_columns(call: Call) -> Iterator[Action]:
-    return _remove(call, call.texts(1))
-
-
 def _remove_reference(call: Call) -> Iterator[Action]:
     return _remove(call, [column.name for name in call.texts(1) for column in _reference_columns(name, call.named)])
-
-
-def _remove_timestamps(call: Call) -> Iterator[Action]:
-    return _remove(call, ["created_at", "updated_at"])
-
-
-def _rename_column(call: Call) -> Iterator[Action]:
-    yield Action("rename column", "table", call.text(0), call.text(1), call.text(2))
 
 
 def _change_column(call: Call) -> Iterator[Action]:
@@ -236,14 +212,14 @@ def _change_column(call: Call) -> Iterator[Action]:
 
 
 def _change_column_null(call: Call) -> Iterator[Action]:
-    nullable = call.values[2] if len(call.values) > 2 else UNREAD
+    nullable = call.value(2)
     if not isinstance(nullable, bool):
         raise UnknownChange(f"an option of `{call.code}` is not written explicitly")
     yield Action("optional" if nullable else "required", "table", call.text(0), call.text(1))
 
 
 def _change_column_default(call: Call) -> Iterator[Action]:
-    default = call.named["to"] if "to" in call.named else call.values[2] if len(call.values) > 2 else UNREAD
+    default = call.named["to"] if "to" in call.named else call.value(2)
     yield set_default(call.text(0), _column(call.text(1), "", {"default": default}))
 
 
@@ -251,14 +227,6 @@ def _drop_table(call: Call) -> Iterator[Action]:
     lenient, cascade = call.named.get("if_exists") is True, call.named.get("force") == "cascade"
     for name in call.texts(0):
         yield Action("drop", "table", name, lenient=lenient, cascade=cascade)
-
-
-def _drop_join_table(call: Call) -> Iterator[Action]:
-    yield Action("drop", "table", _join_table(call))
-
-
-def _rename_table(call: Call) -> Iterator[Action]:
-    yield Action("rename", "table", call.text(0), to=call.text(1))
 
 
 def _add_check_constraint(call: Call) -> Iterator[Action]:
@@ -275,18 +243,10 @@ def _remove_check_constraint(call: Call) -> Iterator[Action]:
 
 
 def _create_enum(call: Call) -> Iterator[Action]:
-    values = call.values[1] if len(call.values) > 1 else UNREAD
+    values = call.value(1)
     if not isinstance(values, list):
         raise UnknownChange(f"the values of `{call.code}` are not written explicitly")
     yield Action("create", "enum", call.text(0), values=tuple(map(str, values)))
-
-
-def _drop_enum(call: Call) -> Iterator[Action]:
-    yield Action("drop", "type", call.text(0), lenient=call.named.get("if_exists") is True)
-
-
-def _add_enum_value(call: Call) -> Iterator[Action]:
-    yield Action("add value", "enum", call.text(0), values=(call.text(1, lower=False),))
 
 
 def _rename_enum_value(call: Call) -> Iterator[Action]:
@@ -296,36 +256,32 @@ def _rename_enum_value(call: Call) -> Iterator[Action]:
     yield Action("rename value", "enum", call.text(0), to=new, values=(old,))
 
 
-def _disable_extension(call: Call) -> Iterator[Action]:
-    yield Action("drop", "extension", call.text(0))
-
-
-OPERATIONS: dict[str, Callable[[Call], Iterator[Action]]] = {
+OPERATIONS: dict[str, Callable[[Call], Iterable[Action]]] = {
     "add_belongs_to": _add_reference,
     "add_check_constraint": _add_check_constraint,
-    "add_column": _add_column,
+    "add_column": lambda call: _add(call, [_column(call.text(1), call.value(2), call.named)]),
     "add_columns": _add_columns,
-    "add_enum_value": _add_enum_value,
+    "add_enum_value": lambda call: [Action("add value", "enum", call.text(0), values=(call.text(1, lower=False),))],
     "add_reference": _add_reference,
-    "add_timestamps": _add_timestamps,
+    "add_timestamps": lambda call: _add(call, _timestamp_columns(call.named)),
     "change_column": _change_column,
     "change_column_default": _change_column_default,
     "change_column_null": _change_column_null,
     "create_enum": _create_enum,
     "create_join_table": create_table,
     "create_table": create_table,
-    "disable_extension": _disable_extension,
-    "drop_enum": _drop_enum,
-    "drop_join_table": _drop_join_table,
+    "disable_extension": lambda call: [Action("drop", "extension", call.text(0))],
+    "drop_enum": lambda call: [Action("drop", "type", call.text(0), lenient=call.named.get("if_exists") is True)],
+    "drop_join_table": lambda call: [Action("drop", "table", _join_table(call))],
     "drop_table": _drop_table,
     "remove_belongs_to": _remove_reference,
     "remove_check_constraint": _remove_check_constraint,
-    "remove_column": _remove_column,
-    "remove_columns": _remove_columns,
+    "remove_column": lambda call: _remove(call, [call.text(1)]),
+    "remove_columns": lambda call: _remove(call, call.texts(1)),
     "remove_reference": _remove_reference,
-    "remove_timestamps": _remove_timestamps,
-    "rename_column": _rename_column,
+    "remove_timestamps": lambda call: _remove(call, ["created_at", "updated_at"]),
+    "rename_column": lambda call: [Action("rename column", "table", call.text(0), call.text(1), call.text(2))],
     "rename_enum_value": _rename_enum_value,
-    "rename_table": _rename_table,
+    "rename_table": lambda call: [Action("rename", "table", call.text(0), to=call.text(1))],
 }
 """Operations by their names. Each raises Opaque if a name is not a literal."""

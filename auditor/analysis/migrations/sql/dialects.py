@@ -205,13 +205,8 @@ def _read_tree(tree: Any, text: str, dialect: str, depth: int) -> Iterator[Actio
 
 def _restore_command(command: Any) -> str:
     """Return the SQL of a `Command` node, in which sqlglot keeps the first keyword and the unparsed rest."""
-    if isinstance(command.expression, str):
-        rest = command.expression
-    elif command.expression:
-        rest = command.expression.name
-    else:
-        rest = ""
-    return f"{command.this} {rest}".strip()
+    rest = command.expression or ""
+    return f"{command.this} {rest if isinstance(rest, str) else rest.name}".strip()
 
 
 def _read_execute(tree: Any, text: str, dialect: str) -> Iterator[Action]:

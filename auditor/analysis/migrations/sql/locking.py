@@ -44,10 +44,7 @@ _TIMES = frozenset({"timestamp", "timestamptz"})
 
 
 def may_lock(steps: Iterable[Step]) -> bool:
-    return any(
-        any(statement_action.action.slow for statement_action in step.statement_actions) or any(list_locked_scans(step))
-        for step in steps
-    )
+    return any(any(action.slow for action in step.actions) or any(list_locked_scans(step)) for step in steps)
 
 
 def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, SchemaChange] | Gap]:
@@ -59,17 +56,14 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
         scans = dict(list_locked_scans(step, folder.database)) if folder.dialect in {"postgres", ""} else {}
         reported = set[str]()
         for position, statement_action in enumerate(step.actions_for(folder.database)):
-            repeats[statement_action.key] += 1
-            relevant = (
-                statement_action.action.slow
-                or statement_action.action.what == FRIENDLY
-                or (position in scans and _identify(step, statement_action.action) not in reported)
-            )
+            action, key = statement_action.action, statement_action.key
+            repeats[key] += 1
+            is_new_scan = position in scans and _identify(step, action) not in reported
             if (
-                relevant
-                and not (released is not None and released.has(statement_action.key, repeats[statement_action.key]))
-                and _in_use(statement_action.action, step, schema)
-                and (reads_rows := _reads_rows(statement_action.action, schema, constraints)) is not False
+                (action.slow or action.what == FRIENDLY or is_new_scan)
+                and not (released is not None and released.has(key, repeats[key]))
+                and _in_use(action, step, schema)
+                and (reads_rows := _reads_rows(action, schema, constraints)) is not False
             ):
                 identity, fact = _fact(step, statement_action)
                 reported.add(identity)
@@ -84,7 +78,7 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                     fact = replace(fact, holds=None)
                     yield explain(_UNKNOWN_TRANSACTION, "migration.unknown-transaction", hint=_SPLIT_MIGRATION)
                 yield identity, fact
-            constraints.apply(statement_action.action)
+            constraints.apply(action)
             schema.apply(step, statement_action)
         schema.end()
 
@@ -151,9 +145,8 @@ def _reads_rows(action: Action, schema: Schema, constraints: _Constraints) -> bo
         if action.what == "USING" or any(action.column in one.reads for one in constraints.find(action.name, "check")):
             return True
         if state is not None and {state.column.type.name, action.type.name} == _TIMES:  # indexes are built again
-            return any(
-                action.column in one.reads for kind in ("index", "key") for one in constraints.find(action.name, kind)
-            )
+            indexes = [*constraints.find(action.name, "index"), *constraints.find(action.name, "key")]
+            return any(action.column in index.reads for index in indexes)
         return state is not None and _needs_conversion(state.column.type, action.type)
     if action.verb in {"required", "column"}:
         return state is None or constraints.may_contain_null(action.name, state)

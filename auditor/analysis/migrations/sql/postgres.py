@@ -1,7 +1,7 @@
 """Read SQL statements with PostgreSQL's own parser."""
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from msgspec.structs import replace
@@ -107,9 +107,15 @@ def read(text: str) -> list[Action]:
 
 
 def _statement(kind: str, tree: Tree) -> Iterator[Action]:
-    reader = _READERS.get(kind)
-    if reader is not None:
-        yield from reader(tree)
+    if kind == "ExecuteStmt":
+        raise Opaque("the effect of `EXECUTE` is unknown")
+    if kind in {"InsertStmt", "UpdateStmt", "DeleteStmt"}:
+        yield from _row(kind, tree)
+        yield from _query(tree)
+    elif kind in _NAMED_OBJECTS:
+        yield from _create_named(*_NAMED_OBJECTS[kind], tree)
+    elif kind in _READERS:
+        yield from _READERS[kind](tree)
 
 
 def _name(tree: Tree) -> str:
@@ -139,14 +145,12 @@ def _create(tree: Tree) -> Iterator[Action]:
             required_names |= _required_columns(item["Constraint"])
     for parent in tree.get("inhRelations", ()):
         source = _name(parent["RangeVar"])
-    table_columns = tuple(
-        replace(column, required=True) if column.name in required_names else column for column in columns
-    )
+    columns = [replace(column, required=True) if column.name in required_names else column for column in columns]
     yield Action(
         "create",
         "table",
         _name(relation),
-        columns=table_columns,
+        columns=tuple(columns),
         open=bool(source),
         reads=frozenset({source} - {""}),
         to=source,
@@ -386,14 +390,7 @@ def _drop(tree: Tree) -> Iterator[Action]:
     lenient, cascade = bool(tree.get("missing_ok")), tree.get("behavior") == "DROP_CASCADE"
     for item in tree["objects"]:
         columns, unsaid = _arguments(item)
-        if "List" in item:
-            name = _words(item["List"]["items"])
-        elif "ObjectWithArgs" in item:
-            name = _words(item["ObjectWithArgs"]["objname"])
-        elif "TypeName" in item:
-            name = _words(item["TypeName"]["names"])
-        else:
-            name = item["String"]["sval"].lower()
+        name = _words(item["TypeName"]["names"]) if "TypeName" in item else _object({"object": item})
         yield Action("drop", kind, name, lenient=lenient, cascade=cascade, columns=columns, open=unsaid)
 
 
@@ -478,9 +475,7 @@ def _create_from_query(
     for item in select.get("targetList", ()):
         target = item["ResTarget"]
         fields = target["val"].get("ColumnRef", {}).get("fields", [{}])
-        if "A_Star" in fields[-1]:
-            star = True
-        elif label := target.get("name") or _label(target["val"]):
+        if "A_Star" not in fields[-1] and (label := target.get("name") or _label(target["val"])):
             columns.append(Column(label.lower()))
         else:
             star = True
@@ -622,16 +617,6 @@ def _keeps_valid_rows(condition: Tree | None) -> bool:
     return joins or ("NullTest" in condition and _not_null_column(condition) != "")
 
 
-def _statement_reader(kind: str) -> Callable[[Tree], Iterator[Action]]:
-    """Return a reader for statements whose top node is of this kind."""
-
-    def context(tree: Tree) -> Iterator[Action]:
-        yield from _row(kind, tree)
-        yield from _query(tree)
-
-    return context
-
-
 def always(condition: Tree | None) -> bool:
     """Return whether the text of a condition alone shows that it is true for every row."""
     if condition is None:
@@ -669,20 +654,13 @@ def _value(tree: Tree) -> Iterator[Action]:
         yield Action("add value", "enum", name, values=(tree["newVal"],))
 
 
-def _name_reader(kind: str, key: str) -> Callable[[Tree], Iterator[Action]]:
-    """Return a reader for statements that create an object of which only the name matters."""
-
-    def context(tree: Tree) -> Iterator[Action]:
-        target = tree.get(key, "")
-        name = (
-            target.lower() if isinstance(target, str) else _name(target) if isinstance(target, dict) else _words(target)
-        )
-        yield Action("create", kind, name, lenient=bool(tree.get("if_not_exists")))
-        for inner in tree.get("schemaElts", ()):
-            for statement_kind, statement in inner.items():
-                yield from _statement(statement_kind, statement)
-
-    return context
+def _create_named(kind: str, key: str, tree: Tree) -> Iterator[Action]:
+    target = tree.get(key, "")
+    name = target.lower() if isinstance(target, str) else _name(target) if isinstance(target, dict) else _words(target)
+    yield Action("create", kind, name, lenient=bool(tree.get("if_not_exists")))
+    for inner in tree.get("schemaElts", ()):
+        for statement_kind, statement in inner.items():
+            yield from _statement(statement_kind, statement)
 
 
 def _function(tree: Tree) -> Iterator[Action]:
@@ -799,18 +777,10 @@ def _do(tree: Tree) -> Iterator[Action]:
     yield from program(options.get("as", ""), options.get("language", "plpgsql").lower())
 
 
-def _call(tree: Tree) -> Iterator[Action]:
-    yield Action("call", "procedure", _words(tree["funccall"]["funcname"]))
-
-
 def _explain(tree: Tree) -> Iterator[Action]:
     if any(item["DefElem"]["defname"] == "analyze" for item in tree.get("options", ())):
         for kind, node in tree["query"].items():
             yield from _statement(kind, node)
-
-
-def _execute(tree: Tree) -> Iterator[Action]:
-    raise Opaque("the effect of `EXECUTE` is unknown")
 
 
 def _index(tree: Tree) -> Iterator[Action]:
@@ -831,13 +801,9 @@ def _name_or_all(tree: Tree) -> str:
     return _name(tree["relation"]) if "relation" in tree else "*"
 
 
-def _cluster(tree: Tree) -> Iterator[Action]:
-    yield _lock(_name_or_all(tree), _REWRITES)
-
-
 def _vacuum(tree: Tree) -> Iterator[Action]:
     for item in tree.get("rels", [{}]) if _has_option(tree.get("options", []), "full") else ():
-        yield from _cluster(item.get("VacuumRelation", {}))
+        yield _lock(_name_or_all(item.get("VacuumRelation", {})), _REWRITES)
 
 
 def _reindex(tree: Tree) -> Iterator[Action]:
@@ -845,55 +811,48 @@ def _reindex(tree: Tree) -> Iterator[Action]:
         yield _lock(_name_or_all(tree), "runs a blocking REINDEX")
 
 
-def _trigger(tree: Tree) -> Iterator[Action]:
-    yield Action("constraint", "trigger", _name(tree["relation"]), to=tree["trigname"].lower())
-
-
-def _read_owner(tree: Tree) -> Iterator[Action]:
-    yield Action("drop", "schema", "owned objects")
-
-
 def _domain(tree: Tree) -> Iterator[Action]:
     if tree["subtype"] in {"O", "C"}:  # SET NOT NULL, ADD CONSTRAINT
         yield Action("constraint", "domain", _words(tree["typeName"]))
 
 
-_READERS: dict[str, Callable[[Tree], Iterator[Action]]] = {
+_READERS: dict[str, Callable[[Tree], Iterable[Action]]] = {
     "CreateStmt": _create,
     "CreateForeignTableStmt": lambda tree: _create(tree["base"]),
     "AlterTableStmt": _alter,
     "DropStmt": _drop,
-    "DropOwnedStmt": _read_owner,
+    "DropOwnedStmt": lambda _: [Action("drop", "schema", "owned objects")],
     "RenameStmt": _rename,
     "AlterObjectSchemaStmt": _move,
     "TruncateStmt": _truncate,
     "ViewStmt": _view,
     "CreateTableAsStmt": _read_create_as,
     "SelectStmt": _query,
-    "InsertStmt": _statement_reader("InsertStmt"),
-    "UpdateStmt": _statement_reader("UpdateStmt"),
-    "DeleteStmt": _statement_reader("DeleteStmt"),
     "MergeStmt": _query,
     "CreateEnumStmt": _enum,
     "AlterEnumStmt": _value,
     "CreateFunctionStmt": _function,
     "DefineStmt": _read_define,
     "DoStmt": _do,
-    "CallStmt": _call,
+    "CallStmt": lambda tree: [Action("call", "procedure", _words(tree["funccall"]["funcname"]))],
     "ExplainStmt": _explain,
-    "ExecuteStmt": _execute,
     "TransactionStmt": _transaction,
     "LockStmt": _lock_tables,
     "IndexStmt": _index,
     "ReindexStmt": _reindex,
-    "ClusterStmt": _cluster,
+    "ClusterStmt": lambda tree: [_lock(_name_or_all(tree), _REWRITES)],
     "VacuumStmt": _vacuum,
-    "CreateTrigStmt": _trigger,
+    "CreateTrigStmt": lambda tree: [
+        Action("constraint", "trigger", _name(tree["relation"]), to=tree["trigname"].lower())
+    ],
     "AlterDomainStmt": _domain,
-    "CreateDomainStmt": _name_reader("domain", "domainname"),
-    "CompositeTypeStmt": _name_reader("type", "typevar"),
-    "CreateRangeStmt": _name_reader("type", "typeName"),
-    "CreateSeqStmt": _name_reader("sequence", "sequence"),
-    "CreateSchemaStmt": _name_reader("schema", "schemaname"),
-    "CreateExtensionStmt": _name_reader("extension", "extname"),
 }
+_NAMED_OBJECTS = {
+    "CreateDomainStmt": ("domain", "domainname"),
+    "CompositeTypeStmt": ("type", "typevar"),
+    "CreateRangeStmt": ("type", "typeName"),
+    "CreateSeqStmt": ("sequence", "sequence"),
+    "CreateSchemaStmt": ("schema", "schemaname"),
+    "CreateExtensionStmt": ("extension", "extname"),
+}
+"""Statements that create an object of which only the name matters: its kind, and the key that contains the name."""
