@@ -1,5 +1,6 @@
 """Find a short list of fixes that make a service need more people, and prove it by counting again."""
 
+from collections.abc import Iterator
 from itertools import filterfalse
 from typing import NamedTuple
 
@@ -7,13 +8,14 @@ from msgspec import UNSET, Struct
 from msgspec.structs import replace
 
 from auditor.analysis.people import controls
+from auditor.analysis.people.accounts import Directory, count_accounts
 from auditor.analysis.people.apps import is_safe_with_apps
 from auditor.analysis.people.counter import Counter, Solution
-from auditor.analysis.people.edits import Edit
-from auditor.analysis.people.permissions import Fix, Job, Permissions
+from auditor.analysis.people.edits import Edit, edit_members
+from auditor.analysis.people.permissions import Branch, Fix, Gate, Group, Job, Permissions
 from auditor.analysis.people.remedies import Remedy, list_remedies, list_token_edits
 from auditor.analysis.people.routes import Path, find_outsiders, list_paths, list_routes, outsiders_of, paths_through
-from auditor.analysis.people.staffing import list_staffing
+from auditor.analysis.people.words import quote
 from auditor.model.facts.services import ProvenFix
 
 MOST_REMEDIES = 40
@@ -175,3 +177,29 @@ def _apply_edits(edits: tuple[Edit, ...], permissions: Permissions) -> list[_Ste
         permissions = edit.apply(permissions)
         steps.append(_Step(edit, permissions))
     return steps
+
+
+def list_staffing(job: Job, directory: Directory) -> Iterator[Edit]:
+    """Yield an edit for each group that is too small for the reviews and gates of a job."""
+    branch = job.source
+    if branch.pull_request and not branch.unread:
+        needed = max(branch.approvals, branch.last_push, branch.code_owner_review) + 1
+        text = f"Make sure that at least {needed} people have write access."
+        yield from _fill(branch, branch.writers, needed, directory, "", text)
+    for gate in job.gates:
+        # If one of the approvers can be excluded, the gate needs one more.
+        if not gate.unread and (needed := gate.required + bool(gate.excludes)) > 1:
+            text = f"Make sure that at least {needed} people can approve {quote(gate.name)}."
+            yield from _fill(gate, gate.approvers, needed, directory, controls.APPROVERS, text)
+
+
+def _fill(
+    holder: Branch | Gate, group: Group, needed: int, directory: Directory, control: str, text: str
+) -> Iterator[Edit]:
+    missing = needed - count_accounts(directory.known(group.accounts))
+    if missing > 0 and not group.unread:  # its unread members can be enough
+        names = (f"{group.system}:?new {holder.name} {number}" for number in range(2 * needed))
+        added = frozenset([name for name in names if name not in group.accounts][:missing])
+        target = f"the approvers of {quote(holder.name)}" if control else f"the writers of `{group.repository}`"
+        fix = Fix(control=control, text=text, at=group.at, target=target, order="people")
+        yield edit_members(fix, holder, lambda accounts: accounts | added)

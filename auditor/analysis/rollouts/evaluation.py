@@ -1,12 +1,12 @@
 """Turn the objects of Argo Rollouts and Flagger into facts."""
 
 from collections.abc import Iterable, Iterator, Sequence
+from typing import Protocol
 
 import msgspec
 
 from auditor.analysis.rollouts import ARGO, Item, argo, flagger, is_rollout
 from auditor.analysis.rollouts.analysis_runs import find_undecided
-from auditor.analysis.rollouts.gaps import Unread, mark_uncertain_fields
 from auditor.analysis.rollouts.metrics import UNKNOWN_ARGUMENT, find_placeholder
 from auditor.analysis.rollouts.past_runs import NO_RUNS, PastRuns
 from auditor.analysis.rollouts.promotions import Promotion
@@ -19,10 +19,21 @@ from auditor.analysis.rollouts.templates import (
     resolve_templates,
 )
 from auditor.analysis.rollouts.values import Defects, find_version_errors
-from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric
+from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Metric, Rollout
 from auditor.model.gap import Gap, gap_at
 from auditor.model.record import Fact
 from auditor.words import list_cited, sentence
+
+
+class Unread(Protocol):
+    """Why a file of a source could not be read, with the code and values of its gaps."""
+
+    @property
+    def reason(self) -> str: ...
+    @property
+    def code(self) -> str: ...
+    @property
+    def values(self) -> tuple[str, ...]: ...
 
 
 def rollout_facts(
@@ -47,7 +58,7 @@ def rollout_facts(
             fact, parts = build(item, templates, scaling)
             if item.group == ARGO and (skips := [each.remark for each in promotions if each.may_promote(item)]):
                 fact = msgspec.structs.replace(fact, defects=[*(fact.defects or ()), *skips])
-            yield from mark_uncertain_fields(item, fact, scaling, unread) if unread else [(item.id, fact)]
+            yield from _mark_uncertain_fields(item, fact, scaling, unread) if unread else [(item.id, fact)]
             for identity, analysis in parts.items():
                 yield from _unknown_metric_gaps("analysis", identity, analysis.metrics)
                 if item.group == ARGO:
@@ -100,3 +111,29 @@ def _unknown_metric_gaps(kind: str, identity: str, metrics: list[Metric]) -> Ite
         yield gap_at(
             unknown.at, f"{kind}.metrics.harmless", identity, reason, "rollout.unknown-argument", values=values
         )
+
+
+def _mark_uncertain_fields(
+    item: Item, fact: Rollout, scaling: ScalingIndex, unread: Unread
+) -> Iterator[tuple[str, Rollout] | Gap]:
+    """Yield the fact without its uncertain fields, and a gap for each of them."""
+    causes = dict(_find_uncertain_fields(item, fact, scaling))
+    for field, cause in causes.items():
+        reason = sentence(f"{cause} may be in a file that could not be read: {unread.reason}")
+        yield gap_at(fact.at, f"rollout.{field}", item.id, reason, unread.code, values=unread.values)
+    yield item.id, msgspec.structs.replace(fact, **dict.fromkeys(causes))
+
+
+def _find_uncertain_fields(item: Item, fact: Rollout, scaling: ScalingIndex) -> Iterator[tuple[str, str]]:
+    """Yield each uncertain field, and what may change it. Known defects remain certain."""
+    if fact.engine == "flagger":
+        if not item.node.text_at("spec", "provider") and not scaling.flagger_provider:
+            provider = "the Deployment of Flagger, which sets the traffic router,"
+            yield "exposure", provider
+            if not fact.defects:
+                yield "defects", provider
+        return
+    if fact.strategy == "canary" and not fact.routed and scaling.min_replicas(item) is None:
+        yield "exposure", "an autoscaler, which sets the number of Pods,"
+    if not fact.defects and scaling.keeps_deployment(item) and scaling.find_deployment(item) is None:
+        yield "defects", f"{fact.target}, which may keep its own Pods,"

@@ -2,7 +2,7 @@
 
 import hashlib
 import logging
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator
 from typing import Any
 
 from msgspec import UNSET
@@ -16,8 +16,9 @@ from auditor.model.question import Answer, Topic
 from auditor.model.record import ORGANIZATION, Fact
 from auditor.readers.http.errors import RequestError
 from auditor.readers.oci import verification
-from auditor.readers.oci.models import Attachment, AttachmentResult, ImageWithAttachments
-from auditor.readers.oci.statements import read_predicate
+from auditor.readers.oci.models import Attachment, AttachmentResult, ImageWithAttachments, Predicate, PredicateContent
+from auditor.readers.oci.provenance import is_provenance, read_provenance
+from auditor.readers.oci.sbom import is_sbom, read_sbom
 from auditor.readers.oci.strict_json import InvalidContent, decode_base64, get_value, parse_object
 from auditor.readers.oci.transparency_log import (
     parse_annotated_entry,
@@ -207,3 +208,20 @@ def _parse_or_skip[T](parse: Callable[[Any], list[T]], value: Any) -> list[T]:
         return parse(value)
     except InvalidContent:
         return []
+
+
+def read_predicate(predicate_type: str, predicate: Any, digests: Collection[str]) -> PredicateContent:
+    """Read the predicate of a statement. `digests` are those of the image and its platforms.
+
+    A valid signature does not mean that the content is useful. For example, cosign also signs an empty predicate.
+    """
+    kind: Predicate = "provenance" if is_provenance(predicate_type) else "sbom" if is_sbom(predicate_type) else "other"
+    if kind == "other":
+        return PredicateContent("other")
+    if predicate in (None, {}, [], ""):
+        return PredicateContent(kind, ["its predicate is empty"])
+    if isinstance(predicate, dict) and {"_type", "predicateType", "predicate"} <= predicate.keys():
+        return PredicateContent(kind, ["its predicate contains another statement instead of the content"])
+    if kind == "provenance":
+        return read_provenance(predicate_type, predicate)
+    return read_sbom(predicate_type, predicate, digests)

@@ -8,7 +8,7 @@ import time
 import pytest
 
 from auditor.readers.github_expressions import ANYTHING, UNKNOWN, Prefix, Status, Values, evaluate, known, parse
-from auditor.readers.github_expressions.members import read_members
+from auditor.readers.github_expressions.evaluate import read_members
 from auditor.readers.github_expressions.values import is_known
 
 CONTEXTS = {

@@ -9,9 +9,9 @@ import pytest
 
 from auditor.readers.http.errors import RequestError
 from auditor.readers.http.response_store import StoredResponse
-from auditor.readers.oci import statements, timestamps, trusted_root
+from auditor.readers.oci import timestamps, trusted_root
 from auditor.readers.oci.attachments import find_image
-from auditor.readers.oci.facts import _verify
+from auditor.readers.oci.facts import _verify, read_predicate
 from auditor.readers.oci.models import Attachment, Manifest
 from auditor.readers.oci.strict_json import InvalidContent, UnsupportedContent
 from auditor.readers.oci.trust import Identity, TrustedSigners
@@ -94,7 +94,7 @@ def test_no_predicate_is_unforeseen(kind, good):
     """Signed by a declared signer, and of any shape."""
     for path in places(good):
         for other in OTHERS:
-            said = statements.read_predicate(kind, changed(good, path, other), ["sha256:" + "a" * 64])
+            said = read_predicate(kind, changed(good, path, other), ["sha256:" + "a" * 64])
             assert all(isinstance(value, str) for value in (said.builder, said.source, said.invocation, said.described))
 
 

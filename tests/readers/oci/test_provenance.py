@@ -5,8 +5,8 @@ import json
 
 import pytest
 
-from auditor.readers.oci.repositories import normalize_repository
-from auditor.readers.oci.statements import read_predicate
+from auditor.readers.oci.facts import read_predicate
+from auditor.readers.oci.provenance import normalize_repository
 from tests.readers.oci.writing import COMMIT, SLSA
 
 V02 = "https://slsa.dev/provenance/v0.2"

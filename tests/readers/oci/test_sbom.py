@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from auditor.readers.oci.statements import read_predicate
+from auditor.readers.oci.facts import read_predicate
 
 DIGEST, OTHER = "sha256:" + "a" * 64, "sha256:" + "b" * 64
 SPDX_3 = "https://spdx.dev/Document/v3"

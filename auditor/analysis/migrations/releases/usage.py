@@ -8,7 +8,6 @@ from msgspec import Struct
 from auditor.analysis.migrations.comparing import Loss
 from auditor.analysis.migrations.finding import was_migration
 from auditor.analysis.migrations.releases.code_files import EXCLUDED_FOLDERS, code_in, is_code
-from auditor.analysis.migrations.releases.generated_columns import GeneratedColumn
 from auditor.analysis.migrations.releases.keywords import without_keyword
 from auditor.analysis.migrations.releases.model_declarations import (
     DECLARE,
@@ -31,6 +30,14 @@ _ASKS = frozenset(
     {"Gemfile", "package.json", "pyproject.toml", "requirements.txt", "pom.xml", "composer.json", "mix.exs"}
 )
 """Files that name the libraries of an application."""
+_LIBRARIES = (
+    # The suffix of the column, text that the file contains, and the declaration of FIELD.
+    (r"[a-z]+(?:_[a-z]{2,4})?", "TranslationOptions", r"\bfields\s*\+?=[^=]{0,2000}?[\"']FIELD[\"']"),
+    (r"[a-z]{2}(?:_[a-z]{2,4})?", "TranslatedField", r"\bFIELD\s*=\s*TranslatedField\("),
+    (r"[a-z]{2}(?:_[a-z]{2,4})?", "TransMeta", r"\btranslate\s*=[^=]{0,2000}?[\"']FIELD[\"']"),
+    ("currency", "MoneyField", r"\bFIELD\s*=\s*[\w.]*MoneyField\("),
+    ("markup_type", "MarkupField", r"\bFIELD\s*=\s*[\w.]*MarkupField\("),
+)
 
 
 class Usage(Struct, frozen=True):
@@ -372,3 +379,20 @@ def _all_columns_pattern(table: str) -> re.Pattern[str]:
         rf"|\bINSERT\s+INTO\s+{name}[\"'`\]]?\s*(?:VALUES|SELECT)\b",
         re.IGNORECASE,
     )
+
+
+class GeneratedColumn:
+    """A column whose name may consist of the name of a field and a suffix that a library appends."""
+
+    def __init__(self, column: str) -> None:
+        splits = [(column[:end], column[end + 1 :].lower()) for end, sign in enumerate(column) if end and sign == "_"]
+        self._declarations = [
+            (marker, re.compile(declaration.replace("FIELD", re.escape(field))))
+            for suffixes, marker, declaration in _LIBRARIES
+            for field, suffix in splits
+            if re.fullmatch(suffixes, suffix)
+        ]
+
+    def is_declared_in(self, text: str) -> bool:
+        """Return whether code declares a field from which a library generates the column."""
+        return any(marker in text and pattern.search(text) for marker, pattern in self._declarations)

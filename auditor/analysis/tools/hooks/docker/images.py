@@ -1,5 +1,6 @@
 """Record commands that build, push and copy images."""
 
+from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.steps import options
@@ -19,12 +20,12 @@ from auditor.analysis.steps.images.images import (
     record_unnamed_push,
 )
 from auditor.analysis.steps.inputs.sources import list_layer_caches
+from auditor.analysis.steps.options import Options
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.tools.hooks.docker.build_inputs import record_build_inputs
 from auditor.analysis.tools.hooks.docker.containers import RunTool, parse_start, record_container, record_service
-from auditor.analysis.tools.hooks.docker.copied_proofs import list_copied_formats
 from auditor.analysis.tools.loading import find_options, require_program
-from auditor.model.facts.actions import Check
+from auditor.model.facts.actions import Check, SignatureFormat
 from auditor.readers.shell.state import Command
 from auditor.readers.text.images import split
 
@@ -354,3 +355,19 @@ def skaffold(command: Command, context: JobContext) -> bool:
     elif not context.actions.has_own_cluster:
         record_possible_push(command, context)
     return True
+
+
+def list_copied_formats(program: str, arguments: Options) -> list[SignatureFormat] | UnsetType:
+    """Return the formats that crane, gcrane, regctl, oras or skopeo copies. Bundles are referrers, and legacy proofs
+    are tags."""
+    if any(word.startswith("$") and "/" not in word for word in arguments.positional[1:-2]):
+        return UNSET  # a variable can contain options
+    is_recursive = arguments.is_on("-r", "--recursive")
+    formats: list[SignatureFormat] = []
+    if (program == "oras" and is_recursive) or arguments.is_on("--referrers"):
+        formats += ["bundle", "notation"]
+    has_all_tags = arguments.verb == "sync" or arguments.is_on("--digest-tags", "--all-tags")
+    has_all_tags |= (program == "gcrane" and is_recursive) or (program == "crane" and arguments.is_on("-a"))
+    if has_all_tags or any(word.endswith((".sig", ".att")) or "triangulate" in word for word in arguments.positional):
+        formats.append("legacy")
+    return formats
