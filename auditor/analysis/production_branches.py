@@ -82,11 +82,8 @@ class ProductionBranches:
         if listed := self._listed.get((name, commit)):
             repository, branch = split_branch_id(listed)
             return CommitLocation(repository, branch)
-        found, hosted, server = (
-            self._locate_in_checkout(remote, commit),
-            self._hosted.get(name),
-            self._context.file_server,
-        )
+        found = self._locate_in_checkout(remote, commit)
+        hosted, server = self._hosted.get(name), self._context.file_server
         if found.branch is not None or hosted is None or server is None or not COMMIT.fullmatch(commit):
             return found
         context = self._context.separate()  # like the history of a clone, the responses are no part of the evidence

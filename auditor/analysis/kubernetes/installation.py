@@ -72,14 +72,8 @@ def may_install_controller(data: bytes, name: str) -> bool:
     if name == CHART:
         return any(any(controller_dependencies(document)) for document in documents)
     if name in KUSTOMIZATIONS:
-        return any(
-            document.get("helmCharts") is not None or document.get("helmChartInflationGenerator") is not None
-            for document in documents
-        )
-    return any(
-        document.get("apiVersion") is not None and (kind := document.get("kind")) is not None and kind.text in _TELLING
-        for document in documents
-    )
+        return any(document.get("helmCharts") or document.get("helmChartInflationGenerator") for document in documents)
+    return any(document.get("apiVersion") and document.text_at("kind") in _TELLING for document in documents)
 
 
 def may_fetch_charts(data: bytes) -> bool:

@@ -43,11 +43,7 @@ def files_compared_by_test(data: bytes, name: str) -> set[str] | None:
     if any(group.encode() in data for group in TEST_GROUPS):
         with contextlib.suppress(TextError):
             documents = parse(data)
-    tests = [
-        document
-        for document in documents
-        if is_test_object(document) and (kind := document.get("kind")) is not None and kind.text == "Test"
-    ]
+    tests = [document for document in documents if is_test_object(document) and document.text_at("kind") == "Test"]
     if not tests and name not in TESTS:
         return None
     files = [
@@ -78,18 +74,13 @@ def listed_files(kustomizations: Mapping[Path, bytes], roots: Iterable[Path]) ->
             documents = parse_kustomization_file(kustomizations[path])
         except TextError:
             continue
-        for entry in (
-            entry
-            for document in documents
-            for key in _LISTS
-            for entry in (document.get(key) or document).children()
-            if entry.kind == "scalar"
-        ):
-            target = _resolve(path, entry.text)
+        lists = [document.get(key) or document for document in documents for key in _LISTS]
+        for name in (name for each in lists for name in each.texts_at()):
+            target = _resolve(path, name)
             if target not in files:
                 files.add(target)
                 if len(kustomizations) > 1 and not isfile(target):  # noqa: PTH113 - most entries are files
-                    pending += [inner for name in KUSTOMIZATIONS if (inner := target / name) in kustomizations]
+                    pending += [inner for file in KUSTOMIZATIONS if (inner := target / file) in kustomizations]
     return files
 
 

@@ -334,12 +334,5 @@ def objects(
 def _engine_values(node: Node) -> bool:
     """Return whether a document contains values of Connaisseur's chart, also if they are below the name of the chart as
     a dependency."""
-    for path in (("application",), ("connaisseur", "application")):
-        application = node.get(*path)
-        if (
-            application is not None
-            and application.get("policy") is not None
-            and application.get("validators") is not None
-        ):
-            return True
-    return False
+    applications = filter(None, (node.get("application"), node.get("connaisseur", "application")))
+    return any(each.get("policy") is not None and each.get("validators") is not None for each in applications)

@@ -50,7 +50,7 @@ class Release(Struct, frozen=True):
         # upstream: helm/helm pkg/action/install.go, since 3.0
         if self.path or self.object.kind not in {HELMFILE, HELM_RELEASE} or not self.chart or ":" in self.chart:
             return self.path
-        return posixpath.normpath(posixpath.join(posixpath.dirname(self.object.document.uri), self.chart))
+        return _resolve_folder(self.object, self.chart)
 
 
 def releases(obj: Object, objects: list[Object]) -> Iterator[Release]:
@@ -86,29 +86,16 @@ def _flux(obj: Object, objects: list[Object]) -> Release:
     spec = obj.node.get("spec") or obj.node
     chart, version = spec.text_at("chart", "spec", "chart"), spec.text_at("chart", "spec", "version")
     reference = spec.text_at("chartRef", "name")
-    source = next(
-        (
-            o
-            for o in objects
-            if reference
-            and o.group == "source.toolkit.fluxcd.io"
-            and o.kind == spec.text_at("chartRef", "kind")
-            and o.name == reference
-        ),
-        None,
-    )
-    if source is not None:
-        chart = source.node.text_at("spec", "url") or source.node.text_at("spec", "chart")
-        version = (
-            source.node.text_at("spec", "ref", "tag")
-            or source.node.text_at("spec", "ref", "semver")
-            or source.node.text_at("spec", "version")
-        )
+    sources = (each for each in objects if each.is_a("source.toolkit.fluxcd.io", spec.text_at("chartRef", "kind")))
+    if reference and (source := next((each.node for each in sources if each.name == reference), None)):
+        chart = source.text_at("spec", "url") or source.text_at("spec", "chart")
+        selected = source.text_at("spec", "ref", "tag") or source.text_at("spec", "ref", "semver")
+        version = selected or source.text_at("spec", "version")
     home = spec.text_at("targetNamespace")
     layers: list[Layer] = [("inside", file) for file in spec.children("chart", "spec", "valuesFiles")]
     layers += [("held", reference) for reference in items(spec, "valuesFrom")]
-    layers += _layer_at(spec, ("values", "values"))
-    layers += _layer_at(spec, ("lost", "postRenderers"))
+    layers += _layer_at(spec, "values", "values")
+    layers += _layer_at(spec, "lost", "postRenderers")
     name = spec.text_at("releaseName") or (f"{home}-{obj.name}" if home else obj.name)
     inside = spec.text_at("chart", "spec", "sourceRef", "kind") == "GitRepository" or chart.startswith((".", "/"))
     return Release(obj, chart or reference, chart if inside else "", name, home or obj.namespace, version, layers)
@@ -131,10 +118,10 @@ def read_argo_release(obj: Object, application: Node, source: Node) -> Release:
     helm = source.get("helm") or Node(source.line, source.column, "", "map", entries={})
     layers: list[Layer] = [("inside", file) for file in helm.children("valueFiles")]
     # upstream: argoproj/argo-cd pkg/apis/application/v1alpha1/types.go, since 2.6
-    layers += _layer_at(helm, ("values", "valuesObject")) or _layer_at(helm, ("text", "values"))
+    layers += _layer_at(helm, "values", "valuesObject") or _layer_at(helm, "text", "values")
     layers += [("set", parameter) for parameter in items(helm, "parameters")]
-    layers += _layer_at(helm, ("lost", "fileParameters"))
-    layers += _layer_at(obj.node.get("spec") or obj.node, ("lost", "templatePatch"))
+    layers += _layer_at(helm, "lost", "fileParameters")
+    layers += _layer_at(obj.node.get("spec") or obj.node, "lost", "templatePatch")
     address, path = source.text_at("repoURL"), source.text_at("path")
     chart = source.text_at("chart") or (address if address.startswith("oci://") else path)
     if "{{" in chart:  # a generator sets the name
@@ -149,65 +136,40 @@ def read_argo_release(obj: Object, application: Node, source: Node) -> Release:
 def _k3s(obj: Object, objects: list[Object]) -> Release:
     spec = obj.node.get("spec") or obj.node
     overrides = (o.node.get("spec") for o in objects if o.is_a(obj.group, "HelmChartConfig") and o.name == obj.name)
-    layers = [
-        layer
-        for settings in (spec, *overrides)
-        if settings is not None
-        for layer in _layer_at(settings, ("text", "valuesContent"))
-    ]
-    settings = spec.get("set")
-    layers += [
-        ("set", argo_parameter(name, value)) for name, value in (settings.pairs() if settings is not None else ())
-    ]
-    return Release(
-        obj,
-        spec.text_at("chart"),
-        "",
-        obj.name,
-        spec.text_at("targetNamespace") or obj.namespace,
-        spec.text_at("version"),
-        layers,
-    )
+    layers = [layer for each in filter(None, (spec, *overrides)) for layer in _layer_at(each, "text", "valuesContent")]
+    layers += [("set", argo_parameter(name, value)) for name, value in spec.pairs("set")]
+    namespace = spec.text_at("targetNamespace") or obj.namespace
+    return Release(obj, spec.text_at("chart"), "", obj.name, namespace, spec.text_at("version"), layers)
 
 
 def _kustomize(obj: Object) -> Release:
     """Return the chart of an entry in `helmCharts`, or in the older `helmChartInflationGenerator`."""
     node, is_generator = obj.node, obj.node.get("chartName") is not None
-    files = _layer_at(node, ("beside", "values" if is_generator else "valuesFile"))
-    inline = [] if is_generator else _layer_at(node, ("values", "valuesInline"))
+    files = _layer_at(node, "beside", "values" if is_generator else "valuesFile")
+    inline = [] if is_generator else _layer_at(node, "values", "valuesInline")
     how = node.text_at("valuesMerge")
     # upstream: kubernetes-sigs/kustomize api/internal/builtins/HelmChartInflationGenerator.go, since 4.1
     layers = inline if how == "replace" else [*inline, *files] if how == "merge" else [*files, *inline]
     layers = [*layers, *(("beside", file) for file in node.children("additionalValuesFiles"))]
-    chart, version = (
-        (node.text_at("chartName"), node.text_at("chartVersion"))
-        if is_generator
-        else (node.text_at("name"), node.text_at("version"))
-    )
-    return Release(
-        obj,
-        chart,
-        "",
-        node.text_at("releaseName") or chart,
-        node.text_at("namespace") or obj.namespace,
-        version,
-        layers,
-    )
+    chart = node.text_at("chartName" if is_generator else "name")
+    version = node.text_at("chartVersion" if is_generator else "version")
+    name, namespace = node.text_at("releaseName") or chart, node.text_at("namespace") or obj.namespace
+    return Release(obj, chart, "", name, namespace, version, layers)
 
 
 def _helmfile(obj: Object) -> Release:
     """Return a release of helmfile. Secrets override values, and `set` overrides both."""
     # upstream: helmfile/helmfile pkg/state/state.go, since 0.150
     node = obj.node
-    layers = [layer for key in ("inherit", "valuesPathPrefix") for layer in _layer_at(node, ("lost", key))]
+    layers = [layer for key in ("inherit", "valuesPathPrefix") for layer in _layer_at(node, "lost", key)]
     layers += [("lost", node)] if node.text_at("reuseValues") == "true" else []
     values = [*node.children("valuesTemplate"), *node.children("values")]
     layers += [("beside" if value.kind == "scalar" else "values", value) for value in values]
-    layers += _layer_at(node, ("lost", "secrets"))
+    layers += _layer_at(node, "lost", "secrets")
     for entry in (entry for key in ("setTemplate", "set", "setString") for entry in items(node, key)):
         layers.append(_set_layer(entry, entry.get("value") or entry.get("values")))
     for key in ("env", *_HELMFILE_CHANGES):
-        layers += _layer_at(node, ("lost", key))
+        layers += _layer_at(node, "lost", key)
     return _declared_release(obj, layers)
 
 
@@ -227,7 +189,7 @@ def _terraform(obj: Object) -> Release:
                 layers.append(("beside", entry))
             else:
                 layers.append(("values" if entry.kind == "map" else "text", entry))
-    return _declared_release(obj, [*layers, *_layer_at(node, ("lost", "postrender"))])
+    return _declared_release(obj, [*layers, *_layer_at(node, "lost", "postrender")])
 
 
 def _set_layer(setting: Node, value: Node | None) -> Layer:
@@ -241,32 +203,22 @@ def _declared_release(obj: Object, layers: list[Layer]) -> Release:
     chart, name, namespace = (obj.node.text_at(key) for key in ("chart", "name", "namespace"))
     if is_open(chart) and controller_of_chart(name):
         chart, layers = name, [*layers, ("lost", obj.node)]
-    path = (
-        posixpath.normpath(posixpath.join(posixpath.dirname(obj.document.uri), chart))
-        if chart.startswith((".", "/"))
-        else ""
-    )
-    return Release(
-        obj,
-        chart,
-        path,
-        "" if is_open(name) else name,
-        "" if is_open(namespace) else namespace,
-        obj.node.text_at("version"),
-        layers,
-    )
+    path = _resolve_folder(obj, chart) if chart.startswith((".", "/")) else ""
+    name, namespace = ("" if is_open(text) else text for text in (name, namespace))
+    return Release(obj, chart, path, name, namespace, obj.node.text_at("version"), layers)
+
+
+def _resolve_folder(obj: Object, chart: str) -> str:
+    return posixpath.normpath(posixpath.join(posixpath.dirname(obj.document.uri), chart))
 
 
 def argo_parameter(name: str, value: Node) -> Node:
     """Return `name: value` in the form of an Argo CD parameter."""
-    return Node(
-        value.line,
-        value.column,
-        value.pointer,
-        "map",
-        entries={"name": Node(value.line, value.column, "", "str", name), "value": value},
-        source=value.source,
-    )
+    return _mapping_at(value, {"name": Node(value.line, value.column, "", "str", name), "value": value})
+
+
+def _mapping_at(at: Node, entries: dict[str, Node]) -> Node:
+    return Node(at.line, at.column, at.pointer, "map", entries=entries, source=at.source)
 
 
 def nested_mapping(parameter: Node) -> Node | None:
@@ -280,25 +232,16 @@ def nested_mapping(parameter: Node) -> Node | None:
             value.line, value.column, value.pointer, scalars.resolve_tag(value.text), value.text, source=value.source
         )
     for key in reversed(re.split(r"(?<!\\)\.", name)):
-        mapping = Node(
-            value.line,
-            value.column,
-            value.pointer,
-            "map",
-            entries={key.replace("\\.", "."): mapping},
-            source=value.source,
-        )
+        mapping = _mapping_at(value, {key.replace("\\.", "."): mapping})
     return mapping
 
 
-def _layer_at(node: Node, layer: tuple[str, str]) -> list[Layer]:
+def _layer_at(node: Node, kind: str, key: str) -> list[Layer]:
     """Return the values at a key as a layer, [] if there are none."""
-    value = node.get(layer[1])
-    return (
-        [(layer[0], value)]
-        if value is not None and not value.is_null and (value.text or value.entries or value.items)
-        else []
-    )
+    value = node.get(key)
+    if value is None or value.is_null or not (value.text or value.entries or value.items):
+        return []
+    return [(kind, value)]
 
 
 def _texts(node: Node | None) -> Iterator[str]:

@@ -60,10 +60,6 @@ def _find_nodes(node: Node, path: str) -> list[tuple[int, Node]]:
 
 def describe_value(node: Node) -> str:
     """Describe a value on one line of at most 80 characters."""
-    return (
-        clip(" ".join(node.text.split()))
-        if node.kind == "scalar"
-        else "a mapping"
-        if node.entries is not None
-        else "a list"
-    )
+    if node.kind == "scalar":
+        return clip(" ".join(node.text.split()))
+    return "a mapping" if node.entries is not None else "a list"

@@ -145,8 +145,8 @@ def _reads_rows(action: Action, schema: Schema, constraints: _Constraints) -> bo
         if action.what == "USING" or any(action.column in one.reads for one in constraints.find(action.name, "check")):
             return True
         if state is not None and {state.column.type.name, action.type.name} == _TIMES:  # indexes are built again
-            indexes = [*constraints.find(action.name, "index"), *constraints.find(action.name, "key")]
-            return any(action.column in index.reads for index in indexes)
+            entries = [*constraints.find(action.name, "index"), *constraints.find(action.name, "key")]
+            return any(action.column in entry.reads for entry in entries)
         return state is not None and _needs_conversion(state.column.type, action.type)
     if action.verb in {"required", "column"}:
         return state is None or constraints.may_contain_null(action.name, state)

@@ -36,10 +36,8 @@ def record_command(command: Command, context: JobContext) -> None:
     """Record the effect of the row for a command. With the trait `verbs`, the verb decides if the row states none."""
     tool = require_tool(command)
     command = _normalize(command, tool)
-    call, arguments = (
-        match_command(tool, command, context, _OPTIONS),
-        options.parse(command.words[1:], _OPTIONS | tool.options),
-    )
+    call = match_command(tool, command, context, _OPTIONS)
+    arguments = options.parse(command.words[1:], _OPTIONS | tool.options)
     rule, words = call.rule, arguments.positional
     if _note_login(command, arguments, context):
         return

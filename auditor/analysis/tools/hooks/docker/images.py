@@ -101,10 +101,8 @@ def _create_image(command: Command, words: list[str], context: JobContext) -> No
 
 def _manifest(command: Command, verb: str, words: list[str], context: JobContext) -> None:
     """Record a command that assembles or pushes an index. An index of local images is the result of their build."""
-    arguments, actions = (
-        options.parse(words, _COPY | {"--annotation", "--arch", "--os", "--variant", "-f"}),
-        context.actions,
-    )
+    arguments = options.parse(words, _COPY | {"--annotation", "--arch", "--os", "--variant", "-f"})
+    actions = context.actions
     names = [name.removeprefix("docker://") for name in arguments.positional] or [""]
     key = f"member of {names[0]}"
     if verb != "manifest push":
