@@ -63,8 +63,9 @@ class Policies(Protocol):
         Failed and not raised.
 
         All controls are evaluated in one query. If it fails, each control is evaluated separately, so that only the
-        cause of the error is Failed. `timeout` is the limit for each query in seconds. After three crashes with one
-        document, the remaining controls are Failed without being evaluated.
+        cause of the error is Failed. `timeout` is the limit for each query in seconds: of processor time in the
+        embedded engine, and of elapsed time in OPA. After three crashes with one document, the remaining controls are
+        Failed without being evaluated.
         """
 
     def ask_many(

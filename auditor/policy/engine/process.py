@@ -1,8 +1,9 @@
-"""Send requests to a worker process, which runs `worker.py`, and end it after a timeout."""
+"""Send requests to a worker process, which runs `worker.py`, and limit their processor time."""
 
 import json
 import marshal
 import os
+import signal
 import sys
 from collections.abc import Mapping
 from pathlib import Path
@@ -12,6 +13,8 @@ from auditor import programs
 from auditor.errors import EngineError
 
 MAX_ANSWER = programs.MAX_OUTPUT
+_MAX_SLOWDOWN = 20 if hasattr(signal, "SIGPROF") else 1
+"""A process that is stopped uses no processor time, so the elapsed time has a limit too: this multiple of the timeout."""
 _HINT = "Look for a rule that combines large collections or does not terminate."
 _START = f"import sys; sys.path.append({str(Path(__file__).parent)!a}); import worker; worker.main()"
 """Python keeps the byte code of an imported module, but compiles a script at each start."""
@@ -65,12 +68,12 @@ class Process:
     def request(
         self, header: Mapping[str, Any], payload: bytes = b"", *, timeout: float
     ) -> tuple[dict[str, Any], bytes]:
-        """Return the response to a request: header and body. Raises ProcessDied after a timeout or a crash."""
+        """Return header and body of the response. Raises ProcessDied after a crash, or `timeout` seconds of processor time."""
         if not self.alive:
             raise ProcessDied("The embedded Rego engine is not running.")
         try:
-            with self.server.time_limit(timeout):
-                self._send(marshal.dumps(dict(header)), payload)
+            with self.server.time_limit(timeout * _MAX_SLOWDOWN):
+                self._send(marshal.dumps({**header, "seconds": timeout}), payload)
                 return json.loads(self._receive()), self._receive()
         except OSError, EOFError, ValueError:
             raise ProcessDied(self._cause(timeout), hint=_HINT) from None
@@ -103,7 +106,7 @@ class Process:
         return data
 
     def _cause(self, timeout: float) -> str:
-        if self.server.timed_out:
+        if self.server.timed_out or -self.server.process.returncode == getattr(signal, "SIGPROF", None):
             return f"The embedded Rego engine did not finish within {timeout:g} seconds."
         if b"memory allocation" in self.server.stderr or b"MemoryError" in self.server.stderr:
             return "The embedded Rego engine exceeded its memory limit."

@@ -5,6 +5,7 @@ and response is a header and a body. Both start with their length in eight bytes
 `marshal`, and that of a response as JSON. The process ends when its input ends.
 """
 
+import _signal  # type: ignore[import-not-found]  # importing signal takes milliseconds
 import marshal
 import os
 import sys
@@ -189,6 +190,8 @@ def main() -> None:
             header, payload = marshal.loads(read_frame(requests)), read_frame(requests)  # noqa: S302
         except EOFError:
             return
+        if hasattr(_signal, "setitimer"):  # its signal ends the process, also while the engine runs
+            _signal.setitimer(_signal.ITIMER_PROF, header["seconds"])
         reply, body = worker.ask(header, payload)
         del payload
         for part in (encode_header(reply), body):

@@ -8,6 +8,7 @@ import re
 import signal
 import subprocess
 import sys
+import threading
 import time
 import tomllib
 from pathlib import Path
@@ -105,7 +106,7 @@ def test_worker_imports_next_to_nothing() -> None:
     """The worker's own imports are json, marshal, os, sys and the engine, so that it starts fast and knows nothing."""
     source = Path(worker.__file__).read_text(encoding="utf-8")
     names = {alias.name for node in ast.walk(ast.parse(source)) if isinstance(node, ast.Import) for alias in node.names}
-    assert names == {"json", "marshal", "os", "sys", "regorus", "resource", "fcntl"}
+    assert names == {"_signal", "json", "marshal", "os", "sys", "regorus", "resource", "fcntl"}
 
 
 @pytest.mark.skipif(not Path("/proc").is_dir(), reason="reads the environment in /proc")
@@ -238,6 +239,25 @@ def test_loading_is_bounded(monkeypatch) -> None:
     monkeypatch.setattr(embedded, "LOAD_TIMEOUT", 1.0)
     with pytest.raises(EngineError, match="within 1 seconds"):
         open_embedded().load({"a.rego": "package a\nx := " + "[" * 30 + "]" * 30})
+
+
+def test_waiting_for_a_processor_does_not_count_as_time() -> None:
+    """A worker that is paused for longer than the limit still responds, as it does on a busy machine."""
+    process = open_embedded().start()
+    process.request({"do": "self_test"}, timeout=10)
+    process.server.process.send_signal(signal.SIGSTOP)
+    threading.Timer(0.6, process.server.process.send_signal, [signal.SIGCONT]).start()
+    assert process.request({"do": "self_test"}, timeout=0.4)[0] == {"passed": True}
+    process.kill()
+
+
+def test_the_processor_time_of_a_request_is_limited() -> None:
+    """The timer of the worker ends an endless policy, long before the limit for the elapsed time."""
+    with open_embedded().load({"t/e.rego": ENDLESS}) as policies:
+        process = policies.take()
+        policies.put_back(process)
+        assert "within 0.3 seconds" in str(policies.evaluate("data.controls.t.endless", TWO, timeout=0.3).error)
+    assert process.server.process.returncode == -signal.SIGPROF
 
 
 def test_syntax_of_many_modules() -> None:
