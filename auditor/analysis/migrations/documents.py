@@ -2,6 +2,7 @@
 
 import re
 from collections.abc import Iterator
+from pathlib import Path
 
 from auditor.analysis.migrations import policy_sentences
 from auditor.analysis.migrations.presence import may_document_policies
@@ -11,7 +12,7 @@ from auditor.model import Fact, Gap
 from auditor.model.facts.migrations import MigrationContract
 from auditor.readers.folders import is_in_dependencies
 from auditor.readers.git.placeholders import mark_search
-from auditor.readers.text import memo
+from auditor.readers.text import files, memo
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 
@@ -32,8 +33,9 @@ def read_contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple
             continue
         identity = reader.identify(path)
         try:
-            data = reader.peek(path)
-            policies, line = _search_once(data)
+            files.add_opened({_search_once})  # for `auditor check`, an edit matters only if it changes the policies
+            file = reader.place.root / path
+            policies, line = _search_once(file, files.read(file, root=reader.place.root, is_tracked=False))
             if policies:
                 document = reader.open(path)
                 yield identity, MigrationContract(at=document.at(line=line, column=1), says=policies)
@@ -44,6 +46,6 @@ def read_contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple
             yield Gap("migration_contract", identity, reason, "file.unreadable", source=source, hint=HINT_READABLE)
 
 
-def _search_once(data: bytes) -> tuple[list[str], int]:
-    """Search a document once for both sides of a comparison."""
+def _search_once(_path: Path, data: bytes) -> tuple[list[str], int]:
+    """Search a document once for both sides of a comparison. This is a `files.Summary`."""
     return memo.remember(("migration policies", data), lambda: documented_policies(decode_text(data).text), lambda _: 0)

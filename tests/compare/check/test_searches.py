@@ -1,7 +1,10 @@
 """A check repeats the search of a repository only if an edit changes what it finds."""
 
+from unittest.mock import Mock
+
 import pytest
 
+from auditor import collect
 from auditor.collectors.kubernetes.manifests.delivery.named_paths import NamedPaths
 from auditor.compare.check.renames import Moves
 from auditor.discovery import unsupported_deployments
@@ -18,6 +21,7 @@ from tests.helpers.repositories import git
 
 APPLY = "kubectl apply -k apps/web\n"
 FUNCTION = "Type: AWS::Lambda::Function\n"
+POLICY = "# App\n\nDatabase migrations are forward-only.\n"
 
 
 @pytest.mark.parametrize(
@@ -74,5 +78,23 @@ def test_only_other_products_repeat_the_search_for_tools(tmp_path, monkeypatch, 
     quick = report(folder, "quick")
     assert quick[1]
     assert len(roots) == searches
+    disable_reuse(monkeypatch)
+    assert quick == report(folder, "whole")
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "collections"),
+    [("# App\n", "# App\n\nAsk in the channel.\n", 1), ("# App\n", POLICY, 2), (POLICY, "# App\n", 2)],
+)
+def test_only_migration_policies_in_a_readme_repeat_the_collection(tmp_path, monkeypatch, before, after, collections):
+    folder = tree(tmp_path / "app", **{CI: WORKFLOW, "README.md": before})
+    git(folder, "init", "-q", "-b", "main")
+    commit(folder, "begin")
+    monkeypatch.chdir(tree(folder, **{"README.md": after}))
+    monkeypatch.delenv("GITHUB_BASE_REF", raising=False)
+    spy = Mock(wraps=collect.collect)
+    monkeypatch.setattr(collect, "collect", spy)
+    quick = report(folder, "quick")
+    assert spy.call_count == collections
     disable_reuse(monkeypatch)
     assert quick == report(folder, "whole")
