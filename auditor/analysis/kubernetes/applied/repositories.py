@@ -7,7 +7,8 @@ from auditor.analysis.kubernetes.applied.sources import AppliedSource
 from auditor.analysis.kubernetes.objects import Object
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.remotes import remote_name
-from auditor.readers.git.repository import git_info
+from auditor.readers.git.repository import GitInfo, git_info
+from auditor.readers.text import memo
 from auditor.readers.text.files import git_root
 
 
@@ -19,14 +20,18 @@ def may_be_same(url: str, remote: str) -> bool:
 
 def read_remote(folder: Path) -> str:
     """Return `host/owner/name` of the repository around a folder in lower case, "" if it is unknown."""
-    top = git_root(folder)
-    return (git_info(top).remote or "").lower() if top else ""
+    return (_read_git_info(folder).remote or "").lower()
 
 
 def read_default_branch(folder: Path) -> str:
     """Return the default branch of the repository around a folder, "" if it is unknown."""
+    return _read_git_info(folder).branch or ""
+
+
+def _read_git_info(folder: Path) -> GitInfo:
+    """Read the settings of the repository around a folder once, because each Application needs them several times."""
     top = git_root(folder)
-    return (git_info(top).branch or "") if top else ""
+    return memo.remember(("git", top), lambda: git_info(top), lambda _: 0) if top else GitInfo(None, None, {})
 
 
 def is_external(source: AppliedSource) -> bool:
