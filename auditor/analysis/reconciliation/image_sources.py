@@ -2,8 +2,10 @@
 
 import posixpath
 import re
-from collections.abc import Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
+from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
@@ -15,6 +17,7 @@ from auditor.analysis.vocabulary.stages import names_production
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model.facts.reconciliation import Unaccounted
 from auditor.model.place import At
+from auditor.model.record import group_by
 from auditor.readers.text.dockerfile import Instruction, is_dockerfile, parse_dockerfile, read_start
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
@@ -22,6 +25,7 @@ from auditor.readers.text.files import Unreadable
 if TYPE_CHECKING:
     from auditor.analysis.steps.files.workspace import Workspace
 
+type _PathsByName = Mapping[str, list[str]]
 _NOT_DEPLOYED = re.compile(r"(?:^|/)(?:\.[^/]+|docs?|e2e|examples?|fixtures|testdata|tests?)/")
 """Folders whose files count only if a build uses them."""
 _NOWHERE = At(source="")
@@ -33,6 +37,11 @@ def list_source_items(
     place: RepositoryRoot, paths: Sequence[str], folders: Sequence[str], context: CollectContext
 ) -> Iterator[tuple[str, Unaccounted]]:
     """Yield the items of a repository. Each belongs to the nearest of `folders`, the IDs of its migration folders."""
+    by_name = group_by(paths, posixpath.basename)
+    below = defaultdict(list)  # a path -> the migration folders in it
+    for folder in folders:
+        for parent in (PurePosixPath(folder), *PurePosixPath(folder).parents):
+            below[parent].append(folder)
     for path in paths:
         name = posixpath.basename(path)
         if not is_dockerfile(name) and settings.find_tool(name) is None:
@@ -43,12 +52,11 @@ def list_source_items(
         identity = f"{place.name}/{path}"
         item = Unaccounted(at=_NOWHERE, rule="migration", kind="file", name="", selectors=_list_selectors(path, paths))
         try:
-            items = list(_list_in_file(path, item, paths, Workspace((place.root,), context)))
+            items = list(_list_in_file(path, item, by_name, Workspace((place.root,), context)))
         except (Unreadable, ValueError, TypeError) as error:
             at = context.mention(place.root / path, status=getattr(error, "reason", "it has an invalid instruction"))
             items = [replace(item, at=at, text=name)]
-        shared = {folder: len(posixpath.commonpath([folder, identity])) for folder in folders}
-        for folder in (each for each in folders if shared[each] == max(shared.values())):
+        for folder in next(filter(None, map(below.get, PurePosixPath(identity).parents)), ()):
             yield from identify_items(f"{folder.rstrip('/')}/", (replace(item, name=identity) for item in items))
 
 
@@ -62,7 +70,7 @@ def _list_selectors(path: str, paths: Sequence[str]) -> list[str]:
     return [path, *(f"./{each}" for each in paths if each.startswith(path[: folder.end()]) and is_dockerfile(each))]
 
 
-def _list_in_file(path: str, item: Unaccounted, paths: Sequence[str], workspace: Workspace) -> Iterator[Unaccounted]:
+def _list_in_file(path: str, item: Unaccounted, paths: _PathsByName, workspace: Workspace) -> Iterator[Unaccounted]:
     """Yield the items of a Dockerfile or settings file. Raises Unreadable, ValueError and TypeError."""
     if (document := workspace.document(path)) is None:
         return
@@ -105,11 +113,11 @@ def _list_copied_settings(path: str, instructions: list[Instruction]) -> Iterato
                 yield from (posixpath.normpath(posixpath.join(each, source)) for each in ("", posixpath.dirname(path)))
 
 
-def _skip_base_script(script: str, instructions: list[Instruction], paths: Sequence[str]) -> str:
+def _skip_base_script(script: str, instructions: list[Instruction], paths: _PathsByName) -> str:
     """Return the command that an entry script of the base image starts. Without one, this script is the application."""
     program, _, rest = script.partition(" ")
     name = posixpath.basename(program)
-    if not _BASE_SCRIPT.fullmatch(program) or any(list_schema_commands(name)) or name in map(posixpath.basename, paths):
+    if not _BASE_SCRIPT.fullmatch(program) or any(list_schema_commands(name)) or name in paths:
         return script
     written = [each.arguments for each in instructions if each.name in {"ADD", "COPY", "RUN", "WORKDIR"}]
     if any(name in text or program.startswith(text.rpartition(" ")[2].strip('["]')) for text in written):
@@ -118,7 +126,7 @@ def _skip_base_script(script: str, instructions: list[Instruction], paths: Seque
 
 
 def _list_unknown(
-    script: str, item: Unaccounted, instructions: list[Instruction], paths: Sequence[str], workspace: Workspace
+    script: str, item: Unaccounted, instructions: list[Instruction], paths: _PathsByName, workspace: Workspace
 ) -> Iterator[Unaccounted]:
     """Yield the item of a Dockerfile if a command of its entry point neither migrates forward nor is listed."""
     from auditor.analysis.reconciliation.commands import Start, list_steps
@@ -131,9 +139,7 @@ def _list_unknown(
     def find_script(path: str) -> Script | None:
         name = posixpath.basename(path)
         copied = [posixpath.normpath(f"{each}/{sources.get(name, name)}") for each in (folder or ".", ".")]
-        same = (
-            [each for each in paths if posixpath.basename(each) == name] if "/" in path or name.endswith(".sh") else []
-        )
+        same = paths.get(name, []) if "/" in path or name.endswith(".sh") else []
         near = [each for each in same if each.startswith(f"{folder}/")] or same
         with suppress(Unreadable):
             return next(filter(None, map(workspace.script, [*copied, *(near if len(near) == 1 else ())])), None)
