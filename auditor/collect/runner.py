@@ -44,8 +44,8 @@ from auditor.words import sentence
 
 PLAIN_BYTES = 512 * 1024
 """Bytes of JSON for each type of record that `compress_late` leaves uncompressed."""
-PLAIN_JOBS = 4 * 1024 * 1024
-"""The same for jobs. They are read most often, and each of them lists all earlier jobs."""
+PLAIN_JOBS = 96 * 1024 * 1024
+"""The same for jobs, which an audit reads about 30 times. This is enough for about 1,000 services."""
 
 log = logging.getLogger("auditor")
 
