@@ -127,7 +127,7 @@ def _resolve_called_workflows(context: CollectContext, gathered: EvidenceBuilder
 
 def _remove_installation_values(gathered: EvidenceBuilder) -> None:
     """Remove the values with which jobs install charts. The evidence must not contain them, because they can be secrets."""
-    jobs = gathered.facts["job"].items()
+    jobs = with_entries(gathered.facts["job"], "installations")
     gathered.replace_facts([(job_id, replace(job, installations=UNSET)) for job_id, job in jobs if job.installations])
 
 

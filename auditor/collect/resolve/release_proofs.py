@@ -8,6 +8,7 @@ from typing import Any, Literal
 from msgspec import UNSET
 from msgspec.structs import astuple, replace
 
+from auditor.evidence.compressed import with_entries
 from auditor.model.facts.actions import Attest, Sign
 from auditor.model.facts.kubernetes import ReleasedImage, ReleaseProof
 from auditor.model.facts.pipelines import Job
@@ -33,13 +34,14 @@ def resolve_release_proofs(clusters: Mapping[str, Any], facts: Mapping[str, Any]
         for identity, coverage in clusters["attestation_coverage"].items()
         if any(escape.tag or escape.digest for escape in coverage.escapes)
     ]
+    jobs = [job for _, job in with_entries(facts["job"], "builds", "signs", "attests")] if incomplete else []
     created = {
         (made.image, proof)
-        for _, job in (facts["job"].items() if incomplete else ())
+        for job in jobs
         for made in (*(job.signs or ()), *(job.attests or ()))
         for proof in _describe(made, job, facts["hosted_repository"].get(repository_of(job.pipeline)))
     }
-    released = _list_released_images(facts["job"].values() if incomplete else (), created)
+    released = _list_released_images(jobs, created)
     for identity, coverage in incomplete:
         proofs = sorted({proof for image, proof in created if fnmatchcase(image, coverage.pattern)}, key=astuple)
         signers = sorted({proof.subject for proof in proofs if proof.keyless and proof.purpose == "signature"})

@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase
+from functools import cache
 from typing import Any
 
 from msgspec import UNSET
@@ -55,15 +56,15 @@ def list_proof_items(jobs: Mapping[str, Job]) -> Iterator[tuple[str, Unaccounted
     for identity, job in with_entries(jobs, "builds"):
         if job.pipeline in releases:
             pushed[repository_of(identity)].update(build.image for build in job.builds or () if build.pushes)
-    publishing = {job.pipeline for job in jobs.values() if _may_publish(job)}
-    for identity, job in jobs.items():
+    list_publishing = cache(lambda: {job.pipeline for job in jobs.values() if _may_publish(job)})
+    for identity, job in with_entries(jobs, "builds", "proof_risks", "unread"):
         own = sorted(pushed.get(repository_of(identity), ()))
         items = list(_list_in_release(identity, job)) if job.pipeline in releases else []
         for risk in (each for each in job.proof_risks or () if each.of == "deletion"):
             named = {image for names in pushed.values() for image in names if image.rpartition("/")[2] == risk.name}
             if images := sorted(named) if risk.name else own:
                 items.append(_describe("deletion", identity, job, images[0], risk.at, images))
-        has_unexplained_access = "packages" in (job.token_writes or ()) and job.pipeline not in publishing
+        has_unexplained_access = "packages" in (job.token_writes or ()) and job.pipeline not in list_publishing()
         if own and job.unread and has_unexplained_access and not items:
             items.append(_describe("package_command", identity, job, job.unread[0].command, job.unread[0].at, own))
         yield from identify_items(f"{identity}/", items)
