@@ -53,13 +53,16 @@ class Redactor:
         self._clean = _remove_secrets if keeps_links else _remove_secrets_and_url_data
         self._identities: dict[str, dict[str, int]] = {}
         """Redacted ID -> the IDs that it stands for, with a number."""
+        self._previous: set[str] = set()
+        """The texts of the last fact without secrets. The next fact usually repeats most of them."""
 
     def fact(self, identity: str, fact: Fact) -> tuple[str, Fact, list[At]]:
         """Return the ID and the fact without secrets, and its locations. IDs that differ only in a secret get a number."""
         values = list_values(fact)
-        values.texts.append(identity)
-        are_texts_clean = list(map(self._clean, values.texts)) == values.texts
+        texts = {identity, *values.texts}
+        are_texts_clean = all(self._clean(text) == text for text in texts - self._previous)
         if are_texts_clean and (not values.others or self.redact(values.others) is values.others):
+            self._previous = texts
             return identity, fact, values.places
         redacted = self.redact(identity)
         if redacted != identity:
