@@ -7,10 +7,11 @@ from itertools import groupby
 from typing import Any
 
 import msgspec
+from msgspec.structs import replace
 
 from auditor.evidence.compressed import PackedRecords, encode
 from auditor.evidence.views import MergedFacts
-from auditor.model.control import Aspect, Control
+from auditor.model.control import Aspect, Control, is_built_in
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.ids import SEPARATORS, prefixes
 from auditor.model.record import ORGANIZATION, Fact
@@ -18,6 +19,8 @@ from auditor.policy.engine.document import EncodedFacts
 from auditor.policy.fold import EvidenceIndex
 
 ORIGIN_OF: dict[Aspect, str] = {"design": "file", "implementation": "live", "operation": "history"}
+RELEASE_FIELDS = dict.fromkeys(("keyless_signers", "release_proofs", "released_images"), msgspec.UNSET)
+"""Fields of a coverage that grow with the number of repositories. Built-in controls read them only for a cluster."""
 
 Facts = dict[str, msgspec.Raw | Fact]
 type Ids = dict[str, list[str]]
@@ -60,6 +63,11 @@ class Shards:
             common = {kind: [*common.get(kind, ()), *clusters.get(kind, ())] for kind in {*common, *clusters}}
         self._by_reference = _by_reference(clusters) if self._follows else {}
         self._common = {kind: self._facts(kind, ids) for kind, ids in common.items()}
+        if per == "repository" and all(is_built_in(control.id) for control in controls):
+            for kind in common.keys() & {"admission_coverage", "attestation_coverage"}:
+                self._common[kind] = {
+                    each: replace(getattr(evidence, kind)[each], **RELEASE_FIELDS) for each in common[kind]
+                }
         self._base: dict[str, Any] = {
             "as_of": evidence.as_of,
             "period": evidence.period,

@@ -10,12 +10,13 @@ from auditor.model.evidence import KINDS
 from auditor.model.facts.rollouts import Analysis, AnalysisTemplate, Rollout
 from auditor.policy.engine import QueryFailure, Value, open_engine
 from auditor.policy.engine.document import MAX_DEPTH, EncodedFacts
+from auditor.policy.engine.linking import Linker
 from auditor.policy.fold import EvidenceIndex
 from auditor.policy.run_groups import _join_groups
 from auditor.policy.run_shards import run_shards
-from auditor.policy.shards import Shards, reads_clusters
+from auditor.policy.shards import RELEASE_FIELDS, Shards, reads_clusters
 from tests import auditing
-from tests.benchmarks import bench_cluster
+from tests.benchmarks import bench_cluster, bench_organization
 from tests.policy.engines import NAMED
 
 AT = At(source="s")
@@ -182,3 +183,20 @@ def test_documents_grow_with_what_they_hold(tmp_path):
         shards = [Shards(found, some, "repository", "", world) for some in several]
         sizes.append(sum(len(each.document(name)) for each in shards for name in each.names))
     assert sizes[1] < 2.1 * sizes[0]
+
+
+def test_only_custom_controls_for_a_repository_get_the_releases_of_other_repositories(tmp_path):
+    found = auditing.collect(bench_organization.create(tmp_path, 2))
+    index = EvidenceIndex(found.containers, [], found.readable)
+    built_in = auditing.library().controls["signatures.release_signs_digest"]
+    for each, has_others in ((built_in, False), (msgspec.structs.replace(built_in, id="team.signed"), True)):
+        document = Shards(found, [each], "repository", "", index).document("my-org/s00000")
+        assert msgspec.json.decode(document)["admission_coverage"]
+        assert (b"s00001" in document) == has_others
+
+
+def test_no_built_in_control_for_a_repository_reads_the_omitted_fields():
+    library = auditing.library()
+    controls = [each.id for each in library.controls.values() if each.per in {"either", "repository"}]
+    rules = Linker(library.modules, library.modules).link(controls)
+    assert [field for field in RELEASE_FIELDS if field in rules] == []
