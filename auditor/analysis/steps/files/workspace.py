@@ -18,6 +18,7 @@ from auditor.readers.text.dockerfile import is_dockerfile
 from auditor.readers.text.document import Document
 from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import PRUNED, Unreadable
+from auditor.readers.text.memo import remember
 from auditor.readers.text.recent_results import Memo
 from auditor.readers.text.unchanged_folder import ListedFile
 from auditor.readers.text.word_lists import WordLists
@@ -152,7 +153,7 @@ class Workspace(Struct):
             return written[name]
         document = self.document(name)
         try:
-            return None if document is None else decode(document.data)
+            return None if document is None else remember(("text", document.data), lambda: decode(document.data), len)
         except TextError as error:
             raise Unreadable(f"{name}: {error}") from None
 
