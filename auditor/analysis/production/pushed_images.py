@@ -23,6 +23,7 @@ from auditor.analysis.vocabulary.stages import (
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import PULLED_IMAGE, ImageSetting, Publish, Touch, Trace
 from auditor.readers.text.files import Unreadable
+from auditor.readers.text.text_cache import cache_by_arguments
 
 _SELECTED = re.compile(r"(?:&&|\|\|) *'(\w+)'")
 _COMPOSE_IMAGE = re.compile(r"(?m)^ {1,20}image: \S{0,200}/([\w.-]+)")
@@ -162,9 +163,8 @@ def _is_internal(image: Publish, job: JobSigns, *, is_named: bool) -> bool:
 def _is_watched(image: Publish, job: JobSigns) -> bool:
     """Return whether the repository configures Watchtower or Flux to deploy each new version of an image."""
     workspace, name = job.context.workspace, image.image.rpartition("/")[2].lower()
-    overlays = (path for path in workspace.all_files() if path.endswith((".yaml", ".yml")) and names_production(path))
     compose_files = workspace.list_compose_files() if image.tag_kind == "moving" else ()
-    for path in [*compose_files, *islice(overlays, _MAX_FILES)]:
+    for path in [*compose_files, *_select_overlays(tuple(workspace.all_files()))]:
         try:
             text = (workspace.text(path, {}) or "").lower()
         except Unreadable:
@@ -175,6 +175,12 @@ def _is_watched(image: Publish, job: JobSigns) -> bool:
         ):
             return True
     return False
+
+
+@cache_by_arguments
+def _select_overlays(paths: tuple[str, ...]) -> list[str]:
+    """Return the first YAML files whose path names production. Each job that pushes an image needs them."""
+    return [path for path in paths if path.endswith((".yaml", ".yml")) and names_production(path)][:_MAX_FILES]
 
 
 def _can_be_production(tag: str) -> bool:
