@@ -27,6 +27,7 @@ from auditor.analysis.steps.inputs.verifications import list_file_verifications
 from auditor.model.facts.inputs import Input
 from auditor.model.place import At
 from auditor.readers.shell.state import Command, State
+from auditor.readers.text.text_cache import cache_by_arguments
 from auditor.readers.text.word_lists import WordLists
 
 MAX_DOWNLOADS = 50
@@ -200,6 +201,13 @@ def _is_output(download: Download, printed: str, texts: list[str]) -> bool:
     )
 
 
+@cache_by_arguments
+def _split_texts(*texts: str) -> tuple[set[str], set[str]]:
+    """Return the file names and the folders in the texts of a command, which is compared with each download."""
+    words = {word for word in (*texts, *_SEPARATOR.split(" ".join(texts))) if word.strip("/")}
+    return {split_path(word)[-1] for word in words}, {word.removeprefix("./").rstrip("/") for word in words}
+
+
 def _use_downloads(texts: list[str], context: JobContext, *, is_run: bool, is_applied: bool = False) -> None:
     """Record the downloads in the arguments and input of a command, which may run or apply any such data."""
     downloads = context.actions.fetched.downloads
@@ -212,17 +220,16 @@ def _use_downloads(texts: list[str], context: JobContext, *, is_run: bool, is_ap
 
 def _is_named(download: Download, texts: list[str], *, is_applied: bool) -> bool:
     """Return whether texts contain a downloaded file, its folder, or the command that prints it."""
-    if download.folder and any(
-        f"/{download.folder.lstrip('/')}/" in f"/{word}" for text in texts for word in _SEPARATOR.split(text)
-    ):
+    folder = download.folder.lstrip("/")
+    near = (word for text in texts if folder in text for word in _SEPARATOR.split(text))
+    if download.folder and any(f"/{folder}/" in f"/{word}" for word in near):
         return True
     if not is_applied and (not download.paths or any(map(_DATA.search, download.paths))):
         return False
     if not download.paths:
         address = download.input.name.partition("?")[0].split("://", 1)[-1].removeprefix("api.github.com/")
         return any("$(" in text and address in remove_marks(text) for text in texts)
-    words = {word for word in (*texts, *_SEPARATOR.split(" ".join(texts))) if word.strip("/")}
-    names, folders = {split_path(word)[-1] for word in words}, {word.removeprefix("./").rstrip("/") for word in words}
+    names, folders = _split_texts(*texts)
     return any(
         posixpath.dirname(path.removeprefix("./")) in folders or any(fnmatchcase(name, last) for name in names)
         for path in download.paths
