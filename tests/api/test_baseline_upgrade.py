@@ -396,10 +396,10 @@ def test_failing_audit_names_the_command(version, code, is_advised):
 
 
 @pytest.mark.slow
-def test_first_screen_names_the_command(capfd):
+def test_a_warning_names_the_command(capfd):
     write_earlier()
     assert run(["audit", "--offline"]) == 1
-    assert "Run `auditor upgrade`." in capfd.readouterr().out
+    assert "Run `auditor upgrade`." in capfd.readouterr().err
 
 
 def people(number):

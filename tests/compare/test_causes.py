@@ -315,7 +315,8 @@ def test_audit_diff_and_check_show_a_moved_source_once(repository, tmp_path, mon
     git(repository.root, "mv", ".gocdnext", "pipelines")
     repository.commit("Move")
     fix = "In `auditor.yaml:12`, replace `.gocdnext` with `pipelines`."
-    assert auditor("audit", "--offline", *store).count(fix) == 1
+    details = auditor("audit", "--offline", "-v", *store)
+    assert details.count(fix) == 1
     page = auditor("check", "--offline", "--base", "main")
     assert (page.count(fix), len(page) < 600) == (1, True)
     repository.edit("auditor.yaml", "path: .gocdnext", "path: pipelines")

@@ -21,7 +21,7 @@ from auditor.runs.anonymize import anonymize
 from tests import auditing
 from tests.collect.resolve.services.organization import PAY, collect, workflow
 from tests.policy.confirming import Service, confirm, list_faults, list_open, people_result
-from tests.reports.text.screens import flat, screen
+from tests.reports.text.screens import flat, screen, warnings
 
 
 @pytest.fixture(scope="module")
@@ -249,20 +249,17 @@ def test_a_confirmation_without_effect_is_reported_once_with_or_without_its_cont
 
     with_control, without = map(auditing.judge, (evidence, replace(evidence, configuration=ignored)))
 
-    assert "Not applied: 1 confirmation (lapsed)" in screen(without)
+    assert warnings(without).count("has lapsed") == 1
     for render in (markdown.render, html.render, github.render, lambda report: screen(report, verbose=True)):
         assert flat(render(without)).count("has lapsed") == 1
         assert "because its subject has changed" not in flat(render(with_control))
 
 
-@pytest.mark.parametrize("verbose", [False, True])
-def test_text_to_paste_is_not_wrapped_in_a_narrow_terminal(hidden, verbose):
+def test_text_to_paste_is_not_wrapped_in_a_narrow_terminal(hidden):
     proposed = msgspec.convert(confirm(list_open(hidden.report)[0]), ConfirmationSpec)
     output = io.StringIO()
 
-    text.show(
-        replace(hidden.report, proposed_confirmations=[proposed]), Console(file=output, width=30), verbose=verbose
-    )
+    text.show(replace(hidden.report, proposed_confirmations=[proposed]), Console(file=output, width=30), verbose=True)
 
     rows = [row.strip() for row in output.getvalue().splitlines()]
     assert {line.strip() for line in format_confirmation(proposed)} <= set(rows)

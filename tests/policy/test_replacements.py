@@ -13,7 +13,7 @@ from auditor.cli import run
 from auditor.errors import AuditorError
 from auditor.reports import formats
 from tests.analysis.readiness.teams import BASE, service_signs
-from tests.policy.guide_policies import CLUSTER, GUIDE, ReadyTeam, command, read_policy, statuses
+from tests.policy.guide_policies import CLUSTER, ReadyTeam, command, read_policy, statuses
 
 SHOP, OWN, BUILT_IN = "my-org/shop", "team.verifier", "signatures.admission_policy"
 POLICY, NAMESPACES = "policies/team/verifier.rego", f"{CLUSTER}/namespaces.yaml"
@@ -183,11 +183,10 @@ def test_each_output_names_the_control(team, services, capfd):
         team.add_service(name)
     assert command("audit", *(f"--format={name}=out.{name}" for name in formats())) == 0
     assert [name for name in formats() if BASIS not in plain((team.folder / f"out.{name}").read_bytes())] == []
-    [example] = re.findall(r"(?m)^Based on your control .*", GUIDE)
-    for arguments, expected in (("audit",), example), (("audit", "-v"), example), (("explain", "shop"), BASIS):
+    for arguments, expected in (("audit", "-v"), f"replaces the built-in {BUILT_IN}"), (("explain", "shop"), BASIS):
         capfd.readouterr()
         command(*arguments)
-        assert plain(expected.encode()) in plain(capfd.readouterr().out.encode())
+        assert expected in plain(capfd.readouterr().out.encode())
 
 
 def test_the_bundle_names_the_control_and_can_be_verified(team):

@@ -56,7 +56,8 @@ def list_lost_values(path):
     """Return the values of a stored report that are missing after it is read and written again."""
     report, again = json.loads(Path(path).read_bytes()), json.loads(api.render(api.read_report(path), "json"))
     for document in (report, again):  # problems are derived whenever JSON is written, in today's order
-        document["problems"] = {each["id"]: each | {"number": 0} for each in document.get("problems", ())}
+        problems = document.get("problems", ())  # an effect refers to the numbers of other problems
+        document["problems"] = {each["id"]: each | {"number": 0, "effect": bool(each["effect"])} for each in problems}
     return list_lost(report, again)
 
 

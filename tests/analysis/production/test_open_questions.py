@@ -5,8 +5,6 @@ import re
 import pytest
 
 from auditor.reports.common import unverified
-from auditor.reports.common.question_list import list_entries
-from auditor.reports.text import job_question
 from tests import auditing
 from tests.analysis.production.neighbors import WORKLOAD
 from tests.helpers.workflows import MAIN, job, statuses, step, write
@@ -75,17 +73,16 @@ def test_a_dispatch_beside_the_dispatch_for_production_is_one_question(tmp_path,
     assert len(unverified.questions(auditing.audit(tmp_path))) == has_production
 
 
-def test_a_job_with_several_triggers_has_one_question_and_one_answer(tmp_path):
+def test_a_job_with_several_triggers_has_one_question_that_its_answers_settle(tmp_path):
     write(tmp_path, {"ship": job(step("flyctl deploy --app shop-prod", "FLY_API_TOKEN"))})
     jobs = {"go": job(step("zork", "SSH_KEY")), "hi": job(step("echo", ""), **{"if": "github.event_name == 'push'"})}
     write(tmp_path, jobs, {**MAIN, "workflow_dispatch": {}}, "other")
-    report = auditing.audit(tmp_path)
-    jobs = unverified.questions(report)
-    _, lines = job_question.part(report, jobs, job_question.find_entry(report, jobs[0], list_entries(report)), 80)[-1]
-    assert re.match(r"Q\d: Does `other.yml/go` change production\?", lines[0].text.plain)
-    assert lines[1].text.plain.count("/go") == 2
-    for answer in (lines[1], lines[3]):
-        (tmp_path / "auditor.yaml").write_text(answer.text.plain)
+    [question] = [each for each in auditing.audit(tmp_path).questions if "other.yml/go" in each.id]
+    answers = " ".join(answer.text for answer in question.answers)
+    triggers = re.findall(r'excluded_jobs: \[("[^"]+")\]', answers)
+    assert len(triggers) == 2
+    for key in ("jobs", "excluded_jobs"):
+        (tmp_path / "auditor.yaml").write_text(f"scope: {{production: {{{key}: [{', '.join(triggers)}]}}}}")
         assert unverified.questions(auditing.audit(tmp_path)) == []
 
 

@@ -106,12 +106,12 @@ def test_unread_code_may_have_migrations_until_two_people_confirm(tmp_path):
 def test_a_terraform_repository_keeps_its_people_and_lacks_nothing(tmp_path, monkeypatch, capfd):
     write(write_company(tmp_path, "monorepo", TWO), "infra/.github/workflows/apply.yml", TERRAFORM)
     write(tmp_path, "infra/main.tf", 'resource "google_pubsub_topic" "a" {\n  name = "a"\n}\n')
-    screen = print_output(tmp_path, monkeypatch, capfd, "audit")
+    screen = print_output(tmp_path, monkeypatch, capfd, "audit", "-v")
 
-    assert screen.startswith("my-org · 2 services")
-    assert [line.split(None, 2)[2] for line in screen.splitlines() if line.startswith("  infra ")] == [
-        "changes production, but runs no service"
-    ]
+    assert screen.startswith("Services: 0 of 2 ready in my-org")
+    table = screen.partition("Problems:")[0].splitlines()
+    assert [line.split()[1:] for line in table if line.startswith("  infra ")] == [list("?–––––")]
+    assert "changes production, but runs no service" in print_output(tmp_path, monkeypatch, capfd, "explain", "infra")
 
 
 @pytest.mark.parametrize(
@@ -121,11 +121,11 @@ def test_a_terraform_repository_keeps_its_people_and_lacks_nothing(tmp_path, mon
         (SKIPPED.replace("needs: lint", "needs: nothing"), "GitHub Actions rejects `deploy.yml`"),
     ],
 )
-def test_the_first_screen_says_why_a_repository_has_no_row(tmp_path, monkeypatch, capfd, workflow, reason):
+def test_the_report_states_why_a_repository_has_no_row(tmp_path, monkeypatch, capfd, workflow, reason):
     write(write_company(tmp_path, "monorepo", TWO), "news/.github/workflows/deploy.yml", workflow)
-    screen = " ".join(print_output(tmp_path, monkeypatch, capfd, "audit").split())
+    screen = " ".join(print_output(tmp_path, monkeypatch, capfd, "audit", "-v").split())
 
-    assert f"Not listed: `my-org/news`. {reason}" in screen
+    assert f"- `my-org/news`. {reason}" in screen.partition("Not read:")[2].partition("Next:")[0]
 
 
 @pytest.mark.parametrize(
@@ -143,18 +143,12 @@ def test_explain_accepts_a_service_an_image_and_a_repository(tmp_path, monkeypat
     assert text in print_output(tmp_path, monkeypatch, capfd, "explain", name)
 
 
-def test_the_next_step_is_the_fix_for_the_most_services(tmp_path, monkeypatch, capfd):
-    write_company(tmp_path, "monorepo", {"api": "unsigned", "cart": "tag", "mailer": "tag"})
-
-    assert "Next for readiness (digests, 2 services)" in print_output(tmp_path, monkeypatch, capfd, "audit")
-
-
 def test_a_table_of_many_services_keeps_the_screen_short(tmp_path, monkeypatch, capfd):
     write_company(tmp_path, "monorepo", {f"service{number}": "tag" for number in range(30)})
     screen = print_output(tmp_path, monkeypatch, capfd, "audit")
 
-    assert "30 services" in screen.splitlines()[0]
-    assert len(screen.splitlines()) <= 40
+    assert screen.startswith("Services: 0 of 30 ready")
+    assert len(screen.splitlines()) <= 33
 
 
 def test_a_comparison_follows_the_image_if_a_second_service_changes_the_name(tmp_path):
@@ -248,15 +242,6 @@ def test_a_migration_job_counts_for_a_service_that_nothing_else_migrates(tmp_pat
             )
 
     assert (service_signs(audit(tmp_path))["my-org/mono:cart"][2] == "✕") != has_own_job
-
-
-def test_the_next_step_is_no_policy_that_would_reject_a_release(tmp_path, monkeypatch, capfd):
-    write_company(tmp_path, "monorepo", {"api": "no SBOM", "cart": "none"})
-    (tmp_path / "my-org/platform/cluster/attested.yaml").unlink()
-    step = print_output(tmp_path, monkeypatch, capfd, "audit").partition("Next for readiness")[2]
-
-    assert step.startswith(" (SBOM, 1 service)")
-    assert "= api.yml:" in step
 
 
 def test_a_service_is_told_to_sign_before_it_adds_the_policy(tmp_path, monkeypatch, capfd):

@@ -1,6 +1,5 @@
 """Outages and lost permissions in audits, confirmations, baselines, checks and notifications."""
 
-import io
 import shutil
 import subprocess
 from pathlib import Path
@@ -8,17 +7,16 @@ from pathlib import Path
 import pytest
 import yaml
 from msgspec.structs import replace
-from rich.console import Console
 
 from auditor.api.rendering import render
 from auditor.cli import run
 from auditor.model.configuration import Known
 from auditor.policy.baseline import with_baseline
-from auditor.reports import text
 from auditor.runs.register import load_readings
 from auditor.runs.store import Store
 from tests import auditing
 from tests.collect.outages.shop import ENGINEER, NAME, OWNER, PEOPLE
+from tests.reports.text.screens import flat, screen, warnings
 from tests.servers.github import history
 from tests.servers.github.world import App
 
@@ -117,12 +115,9 @@ def test_screen_after_a_lost_permission_claims_no_path(shop, night):
     night()
     del shop.permissions["secrets"]
     report = night(as_of="2026-11-25T03:00:00Z")
-    terminal = io.StringIO()
-    text.show(report, Console(file=terminal, width=80))
-    screen = " ".join(terminal.getvalue().split())
-    assert "1 service may have a new path" in screen
-    assert "The findings" not in screen
-    assert "The token lost" not in screen.partition("Cause: The token lost")[2]
+    assert warnings(report).count("The token lost") == 1
+    assert "Not read: a part of GitHub (failed)" in screen(report)
+    assert "1 service may have a new path" in flat(screen(report, verbose=True))
     assert "Missing evidence causes exit code 3. The findings are" in render(report, "html").decode()
 
 

@@ -56,13 +56,13 @@ def test_first_run_is_the_starting_point_and_has_not_passed(next_night, capfd, t
     assert (first.exit_code, first.regressions.start.run) == (0, 1)
     assert first.summary["fail"]
     for form in ("text", "markdown", "html", "junit", "github", "sarif"):
-        assert "No regression" in screen(first, form), form
+        assert "no regression" in screen(first, form).lower(), form
         assert not [word for word in ("Passed:", "PASSED", 'verdict pass">', "::error") if word in screen(first, form)]
     assert "<failure" not in screen(first, "junit")
     assert run(["report", "latest", "--store", str(tmp_path / "store")]) == 0
-    text = " ".join(capfd.readouterr().out.split())
-    assert re.search(r"No regression · \d problems", text)
-    assert "this run is the starting point" in text
+    output = capfd.readouterr()
+    assert re.search(r"(?m)^Problems: \d.* · no regression · exit code 0$", output.out)
+    assert "this run is the starting point" in output.err
     assert run(["store", "list", "--store", str(tmp_path / "store")]) == 0
     assert "no regression" in capfd.readouterr().out
 
@@ -83,12 +83,15 @@ def test_regression_fails_until_it_is_fixed_and_the_bundle_is_proven(shop, next_
 def test_first_screen_starts_with_the_regression(shop, next_night, capfd, tmp_path):
     next_night()
     set_rule(shop, "non_fast_forward", False)
-    next_night()
+    report = next_night()
     capfd.readouterr()
     run(["report", "latest", "--store", str(tmp_path / "store")])
-    text = " ".join(capfd.readouterr().out.split())
-    assert text.count("Regression since") == 1
-    assert re.match(r"[^✕]*Regression since [^✕]* explain \d ✕", text), text
+    output, first = capfd.readouterr(), list_problems(report)[0]
+    assert (output.err.count("Regression since"), output.out.count("Regression since")) == (1, 0)
+    assert "branches.no_force_push" in first.controls
+    assert re.search(
+        rf"1 regression · exit code 1 1\. .* Next: auditor explain .* {first.id}$", " ".join(output.out.split())
+    )
 
 
 def test_fixed_finding_that_returns_is_a_regression(shop, next_night):
@@ -112,7 +115,7 @@ def test_outage_hides_nothing_and_does_not_move_the_starting_point(shop, next_ni
     start = next_night().regressions.start
     shop.network.fail(request_kind)
     report = next_night()
-    assert (report.exit_code, "No regression" in screen(report)) == (3, False)
+    assert (report.exit_code, "no regression" in screen(report).lower()) == (3, False)
     shop.network.fail()
     assert next_night().exit_code == 0
     shop.network.fail(request_kind)
@@ -218,8 +221,8 @@ def test_unreviewed_merge_fails_until_it_is_waived(shop, next_night):
     first, report = next_night(), next_night()
     assert (first.exit_code, report.exit_code) == (1, 1)
     keys = {entry.key for entry in report.regressions.results}
-    numbers = [str(each.number) for each in list_problems(report) if keys & {result.key for result in each.results}]
-    assert run(["waive", *numbers, *SIGNED, "--as-of", report.as_of]) == 0
+    names = [each.id for each in list_problems(report) if keys & {result.key for result in each.results}]
+    assert run(["waive", *names, *SIGNED, "--as-of", report.as_of]) == 0
     assert next_night().exit_code == 0
 
 
@@ -335,8 +338,8 @@ def test_what_a_further_production_job_shows_is_no_regression(shop, next_night):
     assert (second.exit_code, second.summary["fail"] > first.summary["fail"]) == (0, True)
     assert "Another version or an edit of the rules shows" in screen(second)
     for form in ("text", "markdown", "html"):
-        text = screen(second, form)
-        assert ("Newly visible finding" in text, "No regression" in text) == (True, False), form
+        text = screen(second, form).lower()
+        assert ("newly visible finding" in text, "no regression" in text) == (True, False), form
 
 
 def test_renamed_workflow_keeps_its_regression(next_night):

@@ -1,9 +1,7 @@
-"""Read the advice of a report and of its first screen."""
+"""Read the advice of a report."""
 
 from auditor.reports.common import shared
-from auditor.reports.text import summary
 from tests import auditing
-from tests.helpers.source_lines import quote_folder
 from tests.helpers.workflows import step
 
 
@@ -15,9 +13,3 @@ def advice(root, control):
 
 
 FLY = step("flyctl deploy", "FLY_API_TOKEN")
-
-
-def first_screen(root):
-    report = auditing.audit(root)
-    with quote_folder(root):
-        return " ".join(line.text.plain.strip() for line in summary.lines(report, 80, "auditor explain"))

@@ -81,5 +81,6 @@ def test_the_location_names_the_quoted_line(tmp_path):
     report = auditing.audit(tmp_path)
     (finding,) = findings(report, SIGNED)
     with quote_folder(tmp_path):
-        assert snippet.location(report, finding, 100)[0].text.plain.endswith("main.yml:10")
-        assert snippet.quote(report, finding, 100)[0].text.plain.startswith("10 ")
+        location, quoted = snippet.locate(report, finding, 100)
+    assert location.text.plain.endswith("main.yml:10")
+    assert quoted.text.plain.startswith("10 ")

@@ -76,12 +76,14 @@ def test_a_step_does_not_get_the_title_of_a_minor_finding_about_its_branch(expla
     assert "unreviewed titles" not in output
 
 
-@pytest.mark.parametrize("command", [("audit",), ("explain", "pay")])
-def test_one_person_is_told_what_cannot_be_reached(explain, command):
+@pytest.mark.parametrize(
+    ("command", "advice"), [(("audit",), "at least 2 people have write access"), (("explain", "pay"), ALONE)]
+)
+def test_one_person_is_told_what_cannot_be_reached(explain, command, advice):
     world = first_run.build_world("personal", "none")
     world.organizations[first_run.OWNER].plan, world.repositories[first_run.REPOSITORY].collaborators = "free", {}
     output = explain(world, command=command)
-    assert ALONE in output
+    assert advice in output
     assert "unreviewed titles" not in output
 
 

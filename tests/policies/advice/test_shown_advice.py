@@ -7,10 +7,11 @@ import pytest
 from auditor.analysis.people.permissions import UNNAMED_GATE
 from auditor.analysis.people.words import quote
 from auditor.reports.common.priorities import rank
+from auditor.reports.common.unread import list_unread
 from tests import auditing
 from tests.helpers.source_lines import line_at
 from tests.helpers.workflows import job, step, write
-from tests.policies.advice.reading import FLY, advice, first_screen
+from tests.policies.advice.reading import FLY, advice
 
 SMOKE = "rollouts.smoke_and_rollback"
 CHECKOUT = {"uses": "actions/checkout@v4"}
@@ -92,4 +93,4 @@ def test_a_gate_without_a_name_is_not_quoted() -> None:
 def test_a_deployment_tool_is_not_called_unsupported(tmp_path: Path) -> None:
     write(tmp_path, {"deploy": job(step("pulumi up --stack prod", "PULUMI_ACCESS_TOKEN"))})
     (tmp_path / "Pulumi.yaml").write_text("name: shop\nruntime: yaml\n")
-    assert "limited support" in first_screen(tmp_path)
+    assert {each.what: each.how for each in list_unread(auditing.audit(tmp_path))}["Pulumi"] == "limited support"

@@ -284,7 +284,7 @@ def test_a_ticket_counts_if_it_was_there_at_the_merge(serve):
 def test_a_required_check_is_no_finding_when_github_has_deleted_all_its_results(serve):
     team = serve()
     team.github.world.now = "2027-06-01T09:00:00Z"
-    report = team.run("audit", "--control", "branches.required_checks")
+    report = team.run("audit", "-v", "--control", "branches.required_checks")
     assert "did not report" not in report.out
     assert "merged on 2026-11-23, and GitHub deletes check results" in " ".join(report.out.split())
 

@@ -1,10 +1,10 @@
 """Results for deployments to servers, buckets and hosting platforms, in repositories without `auditor.yaml`."""
 
+import re
 import subprocess
 
 import pytest
 
-from auditor.reports import text
 from tests import auditing
 from tests.analysis.steps.effects.servers import SMOKE, WATCHED, messages, over_ssh, results
 from tests.helpers.workflows import job, statuses, step, write
@@ -207,12 +207,12 @@ def test_a_workflow_that_its_repository_calls_by_name_has_no_results_of_its_own(
     assert subjects == ["my-org/shop#main.yml/go/ship"]
 
 
-def test_a_deployment_with_an_unknown_target_is_on_the_first_screen(tmp_path):
+def test_a_deployment_with_an_unknown_target_is_an_open_question(tmp_path):
     call = {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": "inherit"}
     write(tmp_path, {"test": job(step("pytest", "")), "go": call}, file="deploy")
-    page = screen(auditing.audit(tmp_path))
-    assert "It is unknown whether one person can change production" in page
-    assert "Does `deploy.yml/go` change production?" in page
+    report = auditing.audit(tmp_path)
+    assert re.search(r"(?m)^  \S+( +\?){6}$", screen(report))
+    assert ".github/workflows/deploy.yml:19" in screen(report, verbose=True).partition("Q1: ")[2].partition("Q2: ")[0]
 
 
 @pytest.mark.parametrize(("secret", "expected"), [("PROFILE_PRD", "named"), ("PROFILE_KEY", "unknown")])
@@ -448,21 +448,6 @@ def test_functions_that_call_functions_are_read(tmp_path):
     functions = "".join(f"f{level}() {{ X=$(f{level + 1}); }}\n" for level in range(6))
     write(tmp_path, {"go": job(step(functions + "f6() { flyctl deploy; }\nf0"))})
     assert statuses(tmp_path) == {"go": "assumed"}
-
-
-def test_the_first_screen_shows_an_automatic_start_before_a_manual_one(tmp_path):
-    events = {"workflow_dispatch": None, "release": {"types": ["released"]}}
-    write(tmp_path, {"go": job(step("flyctl deploy"), environment="production")}, on=events)
-    assert "deploys to production on a release" in text.render(auditing.audit(tmp_path))
-
-
-def test_the_first_screen_names_the_merge_queue_and_each_job_of_a_long_pipeline(tmp_path):
-    deploy = job(step("flyctl deploy"), environment="production")
-    write(tmp_path, {"api": deploy, "web": deploy}, on="merge_group", file="deploy" + "-shop" * 20)
-    page = text.render(auditing.audit(tmp_path))
-    assert ".../api`" in page
-    assert ".../web`" in page
-    assert "2 jobs deploy to production in the merge queue" in page
 
 
 def test_an_unread_workflow_can_declare_the_environment_of_its_migration(tmp_path):

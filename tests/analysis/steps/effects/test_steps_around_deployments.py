@@ -6,7 +6,6 @@ from tests import auditing
 from tests.analysis.production.neighbors import PRODUCTION, call
 from tests.analysis.steps.effects.surrounding_steps import CHECKOUT, LOGIN, results
 from tests.helpers.workflows import job, statuses, step, write
-from tests.reports.text.screens import screen
 
 
 @pytest.mark.parametrize(
@@ -118,14 +117,6 @@ def test_a_workflow_for_titles_cannot_be_the_missing_check(tmp_path, file, expec
     write(tmp_path, {"ship": PRODUCTION})
     write(tmp_path, {"test": job(CHECKOUT, step("pytest", "")), "other": call(file)}, "pull_request", "requests")
     assert results(tmp_path, "pipelines.pr_validates") == {expected}
-
-
-def test_the_first_screen_lists_the_deployment_before_maintenance(tmp_path):
-    restart = job(step("kubectl -n prod delete pod cache-0", "KUBECONFIG"))
-    gate = {"environment": "production"}
-    write(tmp_path, {"cache": restart | gate, "ship": PRODUCTION | gate})
-    text = screen(auditing.audit(tmp_path)).partition("2 jobs deploy")[2]
-    assert text.index("main.yml/ship") < text.index("main.yml/cache")
 
 
 @pytest.mark.parametrize(("action", "deploys"), [("ghaction-github-pages", True), ("gh-pages-preview", False)])

@@ -52,28 +52,25 @@ def test_an_entry_is_not_recommended_against_a_shared_credential(tmp_path):
     assert "excluded_jobs" in line
 
 
-def test_the_first_screen_has_the_question_about_unlisted_jobs(tmp_path):
+def test_the_report_has_the_question_about_unlisted_jobs(tmp_path):
     write(tmp_path, {"ship": SHIP, "other": job(step("./deploy.sh", "SSH_KEY"))})
-    page = flat(screen(auditing.judge(collect(tmp_path, ["main.yml/ship"]))))
+    page = flat(screen(auditing.judge(collect(tmp_path, ["main.yml/ship"])), verbose=True))
     assert re.search(r"Q\d+: Job `?main.yml/other`? may deploy to production", page)
 
 
 @pytest.mark.parametrize(
     ("scope", "otherwise"),
     [
-        (
-            None,
-            'If not, add this line to auditor.yaml: scope: {production: {excluded_jobs: ["my-org/shop#main.yml/other"]}}',
-        ),
-        ({"production": {"branches": ["next"]}}, "If not, add this line under `scope.production`: excluded_jobs: ["),
-        ({"production": {"excluded_jobs": ["a/b"]}}, "If not, add this entry to `scope.production.excluded_jobs`"),
+        (None, '`scope: {production: {excluded_jobs: ["my-org/shop#main.yml/other"]}}` to auditor.yaml'),
+        ({"production": {"branches": ["next"]}}, '["my-org/shop#main.yml/other"]` under `scope.production`'),
+        ({"production": {"excluded_jobs": ["a/b"]}}, "to the list `scope.production.excluded_jobs`"),
     ],
 )
-def test_the_first_screen_shows_both_answers_for_an_unlisted_job(tmp_path, scope, otherwise):
+def test_the_report_shows_both_answers_for_an_unlisted_job(tmp_path, scope, otherwise):
     write(tmp_path, {"ship": SHIP, "other": SITE})
     evidence = collect(tmp_path, ["main.yml/ship"], **({"scope": scope} if scope else {}))
-    page = flat(screen(auditing.judge(evidence)))
-    assert "replace its entry under `services` in auditor.yaml with this line: my-org/shop: {jobs: [main" in page
+    page = flat(screen(auditing.judge(evidence), verbose=True))
+    assert "replace its entry under `services` in auditor.yaml with this line: `my-org/shop: {jobs: [main" in page
     assert otherwise in page
 
 

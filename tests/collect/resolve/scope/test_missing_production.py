@@ -60,8 +60,9 @@ def test_nothing_passes_if_production_was_not_found(
         assert f"namespaces: [{', '.join(namespaces)}]" in page
 
 
-def beginning(page: str) -> str:
-    return " ".join(page.splitlines()[:12])
+def unread_part(page: str) -> str:
+    """Return the part `Not read`."""
+    return " ".join(page.partition("\nNot read:")[2].partition("\nNext:")[0].split())
 
 
 def application(namespace: str) -> str:
@@ -114,7 +115,7 @@ def test_charts_of_others_are_deployments(tmp_path: Path, files: dict[str, str],
     assert report.no_production is not None
     assert report.no_production.namespaces == namespaces
     assert report.exit_code == (1 if auditing.controls_with(report, "fail") else 4)
-    assert f"No production environment found. {CREATE}" in beginning(text.render(report))
+    assert f"No production environment found. {CREATE}" in unread_part(text.render(report))
 
 
 @pytest.mark.parametrize(
@@ -155,12 +156,12 @@ def test_nothing_is_missing(tmp_path: Path, files: dict[str, str]) -> None:
 
 
 def test_a_configuration_without_a_scope(tmp_path: Path) -> None:
-    """The report begins with the setting to add to the existing file."""
+    """The report names the setting to add to the existing file."""
     report = audit(
         tmp_path, {"auditor.yaml": "sources: {kubernetes: {manifests: [k]}}\n", "k/a.yaml": deployment("shop")}
     )
     first = "No production environment found. Add `scope.production` to `auditor.yaml`."
-    assert first in beginning(text.render(report))
+    assert first in unread_part(text.render(report))
 
 
 @pytest.mark.parametrize("namespace", ["shop", "staging"])
@@ -170,7 +171,7 @@ def test_a_configured_scope_that_matches_nothing(tmp_path: Path, namespace: str)
         "organization: my-org\nscope:\n  production:\n    namespaces: [prdo]\nsources: {kubernetes: {manifests: [k]}}\n"
     )
     report = audit(tmp_path, {"auditor.yaml": configuration, "k/web.yaml": deployment(namespace), **OWNERS})
-    assert "No production environment found. `auditor.yaml:4`" in beginning(text.render(report))
+    assert "No production environment found. `auditor.yaml:4`" in unread_part(text.render(report))
     assert report.exit_code == 4
 
 

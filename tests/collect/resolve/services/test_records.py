@@ -266,16 +266,18 @@ def test_a_public_document_does_not_name_the_creator(pay, audit):
 
 
 @pytest.mark.parametrize("is_protected", [True, False])
-def test_the_first_screen_shows_an_outside_change_and_the_entry_once(pay, audit, is_protected):
+def test_the_first_screen_shows_an_outside_change_and_the_details_show_the_entry_once(pay, audit, is_protected):
     if not is_protected:
         pay.protections, pay.rulesets = [], []
     commit = platforms.unmerged_commit(pay, "sam", EARLIER)
     platforms.vercel(pay, EARLIER, commit=commit)
     platforms.vercel(pay, TIME)
-    page = flat(screen(auditing.judge(audit(VERCEL if not is_protected else None))))
-    assert ("✕ One person can change production" in page) != is_protected
-    assert re.search(rf"(Q\d+|Finding): .{{0,100}}{commit[:7]}", page)
-    assert page.count("deployed_by: Vercel") == is_protected
+    report = auditing.judge(audit(VERCEL if not is_protected else None))
+    page = flat(screen(report))
+    assert ("can deploy `pay` alone" in page) != is_protected
+    assert re.search(rf" \d\. .{{0,100}}{commit[:7]}", page)
+    details = flat(screen(report, verbose=True))
+    assert details.count("deployed_by: Vercel") == is_protected
 
 
 def test_the_printed_entry_omits_the_jobs_of_a_glob_if_the_repository_has_none(github, pay, audit, tmp_path):
@@ -312,16 +314,18 @@ def test_one_ruleset_is_one_fix(pay, audit):
     assert {"branches.no_deletion", "branches.approvals_required"} <= {result.control for result in entry.results}
 
 
-def test_the_first_screen_offers_the_process_beside_the_gate(pay, audit):
+def test_the_fix_offers_the_process_beside_the_gate(pay, audit):
     """Required reviewers need GitHub Enterprise in a private repository."""
     pay.protections, pay.rulesets = [], []
-    assert "set `process: reviewed` instead" in flat(screen(auditing.judge(audit(None, workflow("")))))
+    problems = priorities.rank(auditing.judge(audit(None, workflow(""))))
+    [gate] = [each for each in problems if each.result.control == "duties.production_gated"]
+    assert "set `process: reviewed` instead" in gate.fix
 
 
 def test_the_entry_for_an_undeclared_system_is_shown_once_if_the_file_has_services(pay, audit):
     platforms.vercel(pay, TIME)
     report = auditing.judge(audit({"jobs": []}))
-    page = flat(screen(report))
+    page = flat(screen(report, verbose=True))
     assert "To declare this" in page
     assert page.count("deployed_by:") == 1
 
