@@ -67,15 +67,11 @@ def _describe_renewal(report: Report) -> str:
     return "run " + ", then ".join(f"`{one_line(each)}`" for each in commands)
 
 
-def summarize(report: Report) -> str:
-    """Return the numbers of waivers and confirmations without effect, with their states. "" if there are none."""
-    states: dict[str, list[str]] = {
-        "waiver": [each.state for each in report.waivers if each.state in _INVALID_WAIVERS],
-        "confirmation": [each.state for each in report.confirmations if each.state in _REASONS],
-    }
-    return " and ".join(
-        f"{plural(len(each), noun)} ({', '.join(sorted(set(each)))})" for noun, each in states.items() if each
-    )
+def describe_invalid_waivers(report: Report) -> list[str]:
+    """Return one sentence with the number of waivers without effect and their states, or nothing."""
+    states = [each.state for each in report.waivers if each.state in _INVALID_WAIVERS]
+    text = f"{TITLE}: {plural(len(states), 'waiver')} ({', '.join(sorted(set(states)))}). For details, add -v."
+    return [text] if states else []
 
 
 def list_unreported(report: Report) -> list[ConfirmationLine]:
