@@ -201,13 +201,17 @@ class _Order:
         # Within a group, a repeated line or message is last. So is a repeated family among equally severe problems.
         seen: set[object] = set()
         ranked = []
-        for (urgency, severity, _), problem in sorted(((rank(each), each) for each in problems), key=itemgetter(0)):
+        ordered = sorted(((rank(each), each) for each in problems), key=itemgetter(0))
+        failing = {(urgency, control) for (urgency, _, _), problem in ordered for control in problem.controls}
+        for (urgency, severity, _), problem in ordered:
             problem.group = urgency.group
-            family, at = self._report.controls[problem.result.control].family, problem.finding.at
+            control, at = self._report.controls[problem.result.control], problem.finding.at
+            # For example, a policy that requires signatures would block releases until their pipeline signs them.
+            must_wait = any((urgency, earlier) in failing for earlier in control.fix_after or ())
             traits = {(at.source, at.line), problem.message}
-            repeats_family = family in seen and problem.group != Group.PATH
-            ranked.append(((urgency, not seen.isdisjoint(traits), severity, repeats_family), problem))
-            seen |= {family, *traits}
+            repeats_family = control.family in seen and problem.group != Group.PATH
+            ranked.append(((urgency, must_wait, not seen.isdisjoint(traits), severity, repeats_family), problem))
+            seen |= {control.family, *traits}
         return [problem for _, problem in sorted(ranked, key=itemgetter(0))]
 
     def _find_group(self, part: Problem) -> Group:

@@ -8,6 +8,8 @@ from msgspec.structs import replace
 from auditor.cli import run
 from auditor.compare.marks import find_mark_changes
 from auditor.reports.common import readiness, view
+from auditor.reports.common.problems import list_problems
+from tests import auditing
 from tests.analysis.readiness.companies import DIGEST, JOB, write, write_company
 from tests.analysis.readiness.teams import service_signs, signs
 from tests.auditing import audit
@@ -242,6 +244,14 @@ def test_a_migration_job_counts_for_a_service_that_nothing_else_migrates(tmp_pat
             )
 
     assert (service_signs(audit(tmp_path))["my-org/mono:cart"][2] == "✕") != has_own_job
+
+
+def test_a_policy_that_would_reject_a_release_follows_the_fix_of_the_pipeline(tmp_path):
+    write_company(tmp_path, "monorepo", {"api": "no SBOM", "cart": "none"})
+    (tmp_path / "my-org/platform/cluster/attested.yaml").unlink()
+    controls = [problem.result.control for problem in list_problems(auditing.audit(tmp_path))]
+
+    assert controls.index("attestations.sbom_attested") < controls.index("attestations.admission_requires")
 
 
 def test_a_service_is_told_to_sign_before_it_adds_the_policy(tmp_path, monkeypatch, capfd):
