@@ -1,5 +1,6 @@
 """`auditor explain NUMBER`: print a problem on one screen, or with `-v` completely."""
 
+import shlex
 from collections.abc import Iterator, Sequence
 
 from rich.text import Text
@@ -10,6 +11,7 @@ from auditor.cli import common, terminal
 from auditor.model.evidence import ProductionFacts
 from auditor.model.ids import prefixes
 from auditor.model.report import Report, Result
+from auditor.reports.common.outline import list_edits
 from auditor.reports.common.problems import Problem, count_problems, list_problems
 from auditor.reports.common.words import one_line
 from auditor.reports.text import finding, lines, problems
@@ -62,4 +64,12 @@ def _list_commands(report: Report, problem: Problem, width: int, *, is_whole: bo
     yield from lines.command("Accept", f"auditor waive {problem.id}{waived} {TERMS}", width)
     if is_whole:
         yield from lines.command("Or", f"auditor baseline --problem {problem.id}{options}", width)
-    yield from lines.command("Next", terminal.audit_command() or "auditor audit", width)
+    yield from lines.command("Next", _choose_next(problem), width)
+
+
+def _choose_next(problem: Problem) -> str:
+    """Return the command for the plan that has steps of a problem, or else for the next audit. Only the plan has the
+    order of the steps, and states what prevents them, such as GitHub's subscription."""
+    if any(edit.steps for edit in list_edits(problem)):
+        return f"{terminal.explain_command()} {shlex.quote(one_line(problem.service))}"
+    return terminal.audit_command() or "auditor audit"
