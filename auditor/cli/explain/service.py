@@ -73,7 +73,8 @@ def print_readiness(report: Report, name: str, *, may_be_path: bool, has_finding
             service = next((each for each in services.rows(report) if each.name == row.counted), None)
             output += reasons.describe_row(row, service)
             output += [lines.EMPTY, *describe_plan(report, service, explain)] if service else []
-            output += questions.proposals(report) if service and service.is_met and not report.saved_as else ()
+            if service and service.result.status != "fail" and not report.saved_as:
+                output += questions.proposals(report)
         if family is not None:
             output += [*[lines.EMPTY] * bool(output), *reasons.describe_column(family)]
         lines.show(output, console, width)
