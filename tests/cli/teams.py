@@ -5,6 +5,7 @@ from textwrap import dedent
 
 from auditor.cli import run
 from tests.compare.check.clones import commit
+from tests.helpers import screen
 from tests.policy.confirming import fill_in
 from tests.servers.github import first_run
 from tests.servers.github.server import GitHub
@@ -37,7 +38,7 @@ class Team:
         commit(self.root, "Configure the audit")
 
     def paste_from_owner(self):
-        code, output = self.run("owner")
+        code, output = self.run("owner", "explain", "pay")
         printed = re.search(r"(?ms)^ *confirmations:$.*expires: \S+$", output)
         assert (code, bool(printed)) == (0, True), output
         self.configure(dedent(printed[0]).replace("requested_by: TODO", "requested_by: ada").replace("TODO", "bo"))
@@ -47,10 +48,15 @@ class Team:
         assert "#permission/" in printed
         self.configure(re.sub(r"(?m)^", "  ", fill_in(dedent(printed))))
 
+    def read_mark(self, role, *options):
+        """Return the exit code of an audit, its mark for the number of people, and its output on one line."""
+        code, output = self.run(role, "audit", *options)
+        return code, screen.read_people(output)["pay"], " ".join(output.split())
+
     def assert_passes(self, role):
-        code, output = self.run(role)
-        assert (code, "✓ A change to production needs 2 people" in output) == (0, True), output
-        assert "For read-only tokens" not in output
+        code, mark, words = self.read_mark(role, "-v")
+        assert (code, mark) == (0, "✓"), words
+        assert "For read-only tokens" not in words
 
 
 def open_team(protection, tmp_path, monkeypatch, capfd):

@@ -141,10 +141,8 @@ def test_a_file_that_cannot_be_read_is_a_gap(auditor, here, base, victim, spoil,
 def test_an_empty_repository_has_nothing_in_scope(auditor, tmp_path):  # noqa: F811
     """Nothing there is neither sound nor unsound: exit code 4, and it says so; what is declared and not there is judged."""
     got = auditor("audit")
-    assert (got.code, "There was nothing to evaluate. No control found a resource" in " ".join(got.out.split())) == (
-        4,
-        True,
-    )
+    assert got.code == 4
+    assert got.out.startswith("Services: none found in this folder\n\nProblems: none · exit code 4\n")
     (tmp_path / "auditor.yaml").write_text("organization: my-org\nsources: {repository: {path: .}}\n")
     assert auditor("audit").code == 1
 

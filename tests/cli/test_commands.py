@@ -6,6 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.helpers import screen
+
 CONFIG = "organization: my-org\nsources:\n  repository: {path: .}\n"
 
 
@@ -71,7 +73,7 @@ def test_configuration_in_a_parent_folder(auditor, project, monkeypatch):
     assert "without auditor.yaml" in auditor("audit", "-v").out
     (project / ".git").mkdir()
     (project / ".git/HEAD").write_text("ref: refs/heads/main\n")
-    assert re.search(r"(?m)^.* with auditor\.yaml$", auditor("audit", "-v").out)
+    assert re.search(r"(?m)^Scope: .* with auditor\.yaml on ", auditor("audit", "-v").out)
     (project / "auditor.yaml").write_text("sorces: {}\n")
     assert "../../auditor.yaml:1: unknown key `sorces`" in auditor("audit").err
 
@@ -147,7 +149,8 @@ def test_audit_equals_collect_and_evaluate(auditor, project):
     assert apart.code == whole.code
     (project / "report.json").write_text(whole.out)
     assert auditor("report", "report.json", "--format", "json").out == whole.out
-    assert auditor("report", "report.json", "-v").out == auditor("audit", *time, "-v").out
+    texts = auditor("report", "report.json", "-v").out, auditor("audit", *time, "-v").out
+    assert len({re.sub(r"(?m)^Next: .*", "", each) for each in texts}) == 1
 
 
 def test_evaluate_refuses_a_configuration_that_changes_collection(auditor, project):
@@ -338,7 +341,8 @@ def test_first_fix_names_direct_access_to_a_cluster(auditor, tmp_path):
         "  source: {repoURL: https://github.com/acme/gitops.git, targetRevision: main, path: prod}\n"
         "  destination: {server: https://kubernetes.default.svc, namespace: prod}\n  syncPolicy: {automated: {}}\n"
     )
-    assert "can change production directly in cluster `" in auditor("audit", str(folder.parent), "--offline").out
+    first = screen.read_problems(auditor("audit", str(folder.parent), "--offline").out)[0]
+    assert re.match(r"Group `developers` can change production .* --> prod/web.yaml:9 ", first)
 
 
 @pytest.mark.slow

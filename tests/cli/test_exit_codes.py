@@ -88,7 +88,7 @@ def test_a_file_that_cannot_be_opened(auditor, here, victim, monkeypatch):  # no
         return read(path, **settings)
 
     monkeypatch.setattr(files, "read", refuse)
-    got = auditor("audit", "--allow-unknown=duties.author_excluded")
+    got = auditor("audit", "--allow-unknown=duties.author_excluded", "-v")
     assert got.code == 3
     assert "permission denied" in " ".join(got.out.split())
 

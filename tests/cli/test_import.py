@@ -56,7 +56,7 @@ def test_every_report_for_people_contains_them(audit, tmp_path):
     """They have the tool, the rule, the file and the line. SARIF contains them as a separate run."""
     formats = {name: tmp_path / name for name in ("text", "markdown", "html", "sarif")}
     options = [option for name, file in formats.items() for option in ("--format", f"{name}={file}")]
-    printed = audit("--import", write_log(tmp_path / "a.sarif", "zizmor", 2)).out
+    printed = audit("--import", write_log(tmp_path / "a.sarif", "zizmor", 2), "-v").out
     audit("--import", tmp_path / "a.sarif", *options)
     for page in (printed, *(formats[name].read_text() for name in ("text", "markdown", "html"))):
         assert all(part in page for part in ("zizmor", "injection", ".github/workflows/ci.yml:2"))
@@ -68,7 +68,7 @@ def test_every_report_for_people_contains_them(audit, tmp_path):
 def test_run_store_contains_only_own_results(audit, auditor, tmp_path):
     """Stored runs can be evaluated again, which is not possible for the findings of other tools."""
     got = audit("--store", tmp_path / "runs", "--import", write_log(tmp_path / "a.sarif", "zizmor", 2))
-    assert "zizmor" in got.out
+    assert "· 1 imported ·" in got.out
     stored = auditor("report", "latest", "--store", tmp_path / "runs", "--format", "json")
     assert "imported" not in json.loads(stored.out)
 

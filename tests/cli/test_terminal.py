@@ -12,6 +12,8 @@ from pathlib import Path
 
 import pytest
 
+from tests.helpers import screen
+
 DEMO = Path(__file__).parents[2] / "reports/demo/report.json"
 REPORT = [sys.executable, "-m", "auditor", "report", str(DEMO)]
 SIGNS = re.compile(r"\x1b\[[0-9;]*m")
@@ -46,13 +48,13 @@ def on_terminal(columns, **variables):
 
 
 def test_narrow_terminal():
-    """40 columns are enough for the answer and the paths. The output has colors."""
+    """40 columns are enough for the table and the problems. The output has colors."""
     page = on_terminal(40)
     assert COLOR.search(page)
-    lines = SIGNS.sub("", page).replace("\r", "").splitlines()
-    head = lines[: next(number for number, line in enumerate(lines) if "mail needs" in line)]
-    assert max(map(len, head)) <= 40
-    assert all(part in " ".join(head) for part in ("services can be changed", "anyone on GitHub"))
+    head = SIGNS.sub("", page).replace("\r", "").partition("Next:")[0]
+    assert max(map(len, head.splitlines())) <= 40
+    assert len(screen.read_marks(head)) == 5
+    assert screen.read_problems(head)[0].startswith("Anyone on GitHub")
 
 
 def test_no_color():

@@ -1,6 +1,5 @@
 """Answer questions with the text that `auditor` prints."""
 
-import shutil
 from textwrap import indent
 
 from tests.journeys import nights, printed
@@ -11,16 +10,10 @@ from tests.journeys.terminal import Output
 
 def confirm_bypass_lists(journey: Journey) -> None:
     """Run the first night, whose read-only App cannot read who bypasses a ruleset, and run its commands."""
-    night = nights.run_night(journey, 3)
-    run, folder = (
-        night.find(r"auditor confirm --report (\d+)"),
-        night.find(r"gh run download \d+ --name \S+ --dir (\S+)"),
-    )
-    shutil.copytree(
-        journey.runner.artifacts / night.find(r"gh run download \d+ --name (\S+)"), journey.clone.folder / folder
-    )
+    question = nights.explain(journey, nights.run_night(journey, 3))
+    options = question.find(r"auditor confirm .*?(--report \d+ --store [^ `]+)")
     requester, approver = journey.team.people[:2]
-    common.confirm(journey, f"--report {run} --store {folder} --requested-by {requester} --approved-by {approver}")
+    common.confirm(journey, f"{options} --requested-by {requester} --approved-by {approver}")
     journey.merge("chore: confirm the bypass lists")
     nights.run_night(journey)
 

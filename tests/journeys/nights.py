@@ -1,9 +1,12 @@
 """Run the generated nightly audit, and export its runs."""
 
+import html
 import re
+import shutil
 import subprocess
 import zipfile
 
+from tests.helpers import screen
 from tests.journeys.journey import Journey
 from tests.journeys.terminal import Output
 from tests.servers.github.deployments import later
@@ -19,6 +22,14 @@ def run_night(journey: Journey, code: int | None = 0, *, by_hand: bool = False) 
     assert code in {None, output.code}, f"The nightly audit exits with {output.code}, not {code}"
     journey.clone.wait(hours=6)
     return output
+
+
+def explain(journey: Journey, night: Output) -> Output:
+    """Run the next command of a night, which downloads its run and explains the first problem or question."""
+    download, command = night.next_command.split(" && ")
+    artifact, folder = re.fullmatch(r"gh run download \d+ --name (\S+) --dir (\S+)", download).groups()
+    shutil.copytree(journey.runner.artifacts / artifact, journey.clone.folder / folder)
+    return journey.run(command, 0)
 
 
 def list_leaver(journey: Journey, login: str) -> None:
@@ -37,12 +48,17 @@ def remove_account(journey: Journey, login: str) -> None:
     journey.remote.collaborators.pop(login, None)
 
 
+def assert_names_leaver(night: Output, login: str) -> None:
+    """The first problem of the night is the access of a leaver."""
+    assert re.search(rf"\b{login}\b.* left ", screen.read_problems(night.text)[0])
+
+
 def see_off_leaver(journey: Journey, login: str = "") -> Output:
     """Run a night in which a leaver still has access, and one after the removal. Return the output of the last one."""
     login = login or journey.team.people[-1]
     list_leaver(journey, login)
     failed = run_night(journey, 1)
-    assert f"A person who has left can still change production: `leaver/{login}`" in failed
+    assert_names_leaver(failed, login)
     assert "Remove this account, invitation or key." in failed
     remove_account(journey, login)
     return run_night(journey)
@@ -60,6 +76,12 @@ def export_and_verify(journey: Journey, period: str = "") -> Output:
     for check in ("contents", "signature", "runs", "register" if period else "period", "results", "pages"):
         assert f"✓ proven {check}" in output
     return output
+
+
+def read_answer(journey: Journey) -> str:
+    """Return the headline of the HTML report of the latest night."""
+    title = re.search(r"<title>(.*): ", (journey.runner.reports / "report.html").read_text())
+    return html.unescape(title[1])
 
 
 def read_cover(journey: Journey) -> str:

@@ -12,9 +12,15 @@ ALTERNATIVE = "To keep this bypass for emergencies instead"
 """The teams remove each bypass, so they skip the text to paste after these words."""
 
 
-def follow_plan(journey: Journey, audit: Output, service: str = "") -> Output:
-    """Print the plan that an audit names, and do its steps in their order. Each must have a command or text to paste."""
-    plan = journey.run(printed.find_command(audit, f"auditor explain {service or journey.remote.name}"), 0)
+def print_plan(journey: Journey, audit: Output) -> Output:
+    """Run the next command of an audit, which explains its first problem, and then the next command of this problem."""
+    problem = journey.run(audit.next_command, 0)
+    return journey.run(problem.next_command, 0)
+
+
+def follow_plan(journey: Journey, audit: Output) -> Output:
+    """Print the plan that an audit leads to, and do its steps in their order. Each must have a command or text to paste."""
+    plan = print_plan(journey, audit)
     for step in re.findall(printed.STEP, plan.text):
         working = jobs.list_working(journey.world, journey.remote)
         blocks = [pair for pair in printed.list_blocks(step) if ALTERNATIVE not in " ".join(pair[0].split())]

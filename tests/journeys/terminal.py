@@ -16,6 +16,7 @@ from unittest import mock
 
 from auditor.cli import run
 from auditor.collectors import github as collector
+from tests.helpers import screen
 from tests.servers.github import pointing, shell
 from tests.servers.github.server import GitHub
 
@@ -30,6 +31,15 @@ class Output:
     @property
     def words(self) -> str:
         return " ".join(self.text.split())
+
+    @property
+    def people(self) -> dict[str, str]:
+        """The first column of the table of services."""
+        return screen.read_people(self.text)
+
+    @property
+    def next_command(self) -> str:
+        return screen.read_part(self.text, "Next")
 
     def __contains__(self, sentence: str) -> bool:
         return " ".join(sentence.split()) in self.words

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 import pytest
 
+from tests.helpers import screen
 from tests.journeys import journey
 from tests.journeys.clone import Clone
 from tests.journeys.team import ACTIONS, Team
@@ -55,6 +56,16 @@ def audit(company):
     return output, {each["control"]: (each["status"], each["subject"]) for each in unmet}
 
 
+def explain(company, name):
+    return company.run(f"auditor explain --report report.json {name}", 0)
+
+
+def assert_ready(company, output):
+    assert screen.read_marks(output.text) == {"tickets": "✓✓✓✓✓✓"}
+    assert "Services: 1 of 1 ready" in output
+    assert "clusters changes production, but runs no service. ✓ 2 people" in explain(company, "clusters")
+
+
 def review_rule(company):
     ruleset, _ = company.world.repositories[CLUSTERS.repository].rulesets
     return next(rule["parameters"] for rule in ruleset.rules if rule["type"] == "pull_request")
@@ -63,8 +74,7 @@ def review_rule(company):
 @pytest.mark.slow
 def test_a_company_with_argo_cd_is_ready(company):
     output, unmet = audit(company)
-    assert "tickets ✓ ✓ ✓ ✓ ✓ ✓ ready" in output
-    assert "clusters ✓ changes production, but runs no service" in output
+    assert_ready(company, output)
     assert set(unmet) == REMAINING
 
 
@@ -78,8 +88,7 @@ def test_two_approvals_of_the_pull_request_are_the_gate_of_the_default_process(c
 
     review_rule(company)["required_approving_review_count"] = 2
     output, unmet = audit(company)
-    assert "tickets ✓ ✓ ✓ ✓ ✓ ✓ ready" in output
-    assert "clusters ✓ changes production, but runs no service" in output
+    assert_ready(company, output)
     assert set(unmet) == REMAINING
 
 
@@ -90,8 +99,8 @@ def test_a_deployed_branch_without_a_required_review_fails(company):
     )
     output, unmet = audit(company)
     assert unmet["branches.approvals_required"] == ("fail", "boxoffice/clusters@main")
-    assert "clusters ✕" in output
-    assert "✓ ready" not in output
+    assert "Services: 0 of 1 ready" in output
+    assert "✕ 2 people" in explain(company, "clusters")
 
 
 @pytest.mark.slow
@@ -101,5 +110,5 @@ def test_the_key_of_the_app_needs_an_environment(company):
     company.remote.stored = {("secrets", "repository"): {"PROMOTER_KEY": ""}}
     output, unmet = audit(company)
     assert unmet["duties.production_gated"] == ("fail", PROMOTION)
-    assert "tickets ✕" in output
-    assert "Move `PROMOTER_KEY` to environment" in output
+    assert output.people == {"tickets": "✕"}
+    assert "Move `PROMOTER_KEY` to environment" in explain(company, "tickets")

@@ -64,11 +64,11 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
         adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")
         team.merge("chore: configure the audit")
         audit = team.run("auditor audit", 1)
-        assert "✕ 1 service and 1 other repository can be changed without a second person." in audit
-        plan = plans.follow_plan(team, audit)
+        assert audit.people == {"api": "✕"}
+        assert "Then a change needs 2 people." in plans.follow_plan(team, audit)
+        plan = plans.follow_plan(team, team.run("auditor audit", 1))
         assert "The deploy key `CircleCI` can then not push to `main`." in plan
         assert "Then a change needs 2 people." in plan
-        assert "Then a change needs 2 people." in plans.follow_plan(team, audit, "api")
 
         report = team.run("auditor audit -v", 1)
         fixes.add_code_owners(team, report)
@@ -77,11 +77,11 @@ def test_circleci_with_argo_cd(tmp_path, monkeypatch):
         pull_requests.check_changes(team, CHANGES)
 
         nights.list_leaver(team, "dan")
-        assert "A person who has left can still change production: `leaver/dan`" in nights.run_night(team, 1)
+        nights.assert_names_leaver(nights.run_night(team, 1), "dan")
         nights.remove_account(team, "dan")
-        assert "tidewater/gitops/settings/keys = Remove this account, invitation or key." in nights.run_night(team, 1)
+        assert "tidewater/gitops/settings/keys Fix: Remove this account, invitation or key." in nights.run_night(
+            team, 1
+        )
         team.remote.keys.clear()
-        night = nights.run_night(team)
-        assert " gitops ✓ " in night
-        assert " api ✓ " in night
+        assert nights.run_night(team).people == {"api": "✓"}
         nights.export_and_verify(team)

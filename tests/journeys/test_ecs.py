@@ -72,16 +72,16 @@ def test_each_merge_to_ecs_on_the_team_plan(tmp_path):
         adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")
         team.merge("chore: configure the audit")
         audit = team.run("auditor audit", 1)
-        assert "✕ One person can change production." in audit
+        assert audit.people == {"orders": "✕"}
         assert "Then a change needs 2 people." in plans.follow_plan(team, audit)
 
         report = team.run("auditor audit -v", 1)
-        assert "✓ A change to production needs 2 people" in report
+        assert report.people == {"orders": "✓"}
         fixes.turn_on(team, report, "Restrict deletions", "Block force pushes")
         fixes.add_code_owners(team, report)
 
         adoption.automate(team)
         answers.confirm_bypass_lists(team)
         pull_requests.check_changes(team, CHANGES)
-        assert "✓ A change to production needs 2 people" in nights.see_off_leaver(team)
+        assert nights.see_off_leaver(team).people == {"orders": "✓"}
         nights.export_and_verify(team)

@@ -6,7 +6,7 @@ import pytest
 import yaml
 
 from tests.helpers import pasting
-from tests.journeys import adoption, answers, fixes, journey, nights, printed, pull_requests
+from tests.journeys import adoption, answers, fixes, journey, nights, plans, printed, pull_requests
 from tests.journeys.team import START, Change, Team
 from tests.servers.github.world import App, Protection
 from tests.servers.gocdnext.accounts import ADMIN
@@ -80,9 +80,8 @@ class Server(Gocdnext):
 
 
 def confirm_first_question(team, unknown, reason):
-    audit = team.run("auditor audit", 1)
-    assert f"It is unknown {unknown}" in audit
-    answers.confirm(team, team.run(printed.find_command(audit, "auditor explain Q-"), 0), reason)
+    question = team.run("auditor audit -v", 1).find(rf"Open questions Q1: It is unknown {unknown}.*? (Q-\w+)")
+    answers.confirm(team, team.run(f"auditor explain {question}", 0), reason)
 
 
 @pytest.mark.slow
@@ -101,12 +100,10 @@ def test_gocdnext(tmp_path):
         team.terminal.variables |= {"GOCDNEXT_TOKEN": ADMIN, "GOCDNEXT_SERVER_URL": server.url}
         team.merge("chore: configure the audit")
         audit = team.run("auditor audit", 1)
-        assert "by sending a pipeline to the CI server" in audit
+        assert audit.people == {"ledger": "✕"}
 
-        plan, report = (
-            team.run(printed.find_command(audit, "auditor explain ledger"), 0),
-            team.run("auditor audit -v", 1),
-        )
+        plan, report = plans.print_plan(team, audit), team.run("auditor audit -v", 1)
+        assert "by sending a pipeline to the CI server" in plan
         assert "Require 2 approvals in `approve`." in plan
         gate = printed.find_block_after(report, "Set `required: 2` in `approve`.")
         pasting.paste(gate, team.clone.folder / PROD)
@@ -129,7 +126,7 @@ def test_gocdnext(tmp_path):
         team.merge("chore: confirm who uses the kubeconfig and publishes the image")
 
         report = team.run("auditor audit -v", 1)
-        assert "✓ A change to production needs 2 people" in report
+        assert report.people == {"ledger": "✓"}
         fixes.turn_on(team, report, "Do not allow bypassing the above settings")
         fixes.turn_on(team, report, "Require approval of the most recent reviewable push")
         fixes.add_code_owners(team, report)
@@ -138,13 +135,14 @@ def test_gocdnext(tmp_path):
         pull_requests.check_changes(team, CHANGES)
 
         nights.list_leaver(team, "dan")
-        assert "A person who has left can still change production: `leaver/dan`" in nights.run_night(team, 1)
+        nights.assert_names_leaver(nights.run_night(team, 1), "dan")
         nights.remove_account(team, "dan")
-        assert "List all accounts of the person under one name in `scope.people`." in nights.run_night(team, 3)
+        question = nights.explain(team, nights.run_night(team, 3))
+        assert "List all accounts of the person under one name in `scope.people`." in question
         example = "# people: {dana: [dana@example.com, dana-gh]}"
         team.clone.edit({"auditor.yaml": (example, example[2:].replace("dana-gh", "dan").replace("dana", "dan"))})
         team.merge("chore: list the accounts of dan")
-        assert "/admin/users = Remove this account, invitation or key." in nights.run_night(team, 1)
+        assert "/admin/users Fix: Remove this account, invitation or key." in nights.run_night(team, 1)
         server.set_role(server.people["dan"], "viewer")
-        assert "✓ A change to production needs 2 people" in nights.run_night(team)
+        assert nights.run_night(team).people == {"ledger": "✓"}
         nights.export_and_verify(team)

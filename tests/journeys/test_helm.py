@@ -74,11 +74,11 @@ def test_helm_with_an_approval_gate(tmp_path):
         adoption.uncomment(team, "To report these findings without failing, uncomment the next two lines.")
         team.merge("chore: configure the audit")
         audit = team.run("auditor audit", 1)
-        assert "✕ One person can change production." in audit
+        assert audit.people == {"billing": "✕"}
         assert "Then a change needs 2 people." in plans.follow_plan(team, audit)
 
         report = team.run("auditor audit -v", 1)
-        assert "✓ A change to production needs 2 people" in report
+        assert report.people == {"billing": "✓"}
         production = team.remote.environments[1]
         assert 'Turn on "Prevent self-review" under Settings > Environments > production of acme/billing.' in report
         production.self_review = False
@@ -89,5 +89,5 @@ def test_helm_with_an_approval_gate(tmp_path):
         adoption.automate(team)
         answers.confirm_bypass_lists(team)
         pull_requests.check_changes(team, CHANGES)
-        assert "✓ A change to production needs 2 people" in nights.see_off_leaver(team)
+        assert nights.see_off_leaver(team).people == {"billing": "✓"}
         nights.export_and_verify(team)

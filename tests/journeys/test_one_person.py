@@ -4,7 +4,7 @@ from textwrap import indent
 
 import pytest
 
-from tests.journeys import adoption, journey, nights, printed, pull_requests
+from tests.journeys import adoption, journey, nights, plans, printed, pull_requests
 from tests.journeys.team import Change, Team
 from tests.servers.github import history
 
@@ -59,10 +59,9 @@ def test_one_person_with_a_package_on_the_free_plan(tmp_path):
         assert "Correct and uncomment it" in team.run("auditor init", 0)
         adoption.uncomment_services(team, team.clone.read("auditor.yaml"))
         audit = team.run("auditor audit", 1)
-        assert "✕ One person can change production." in audit
-        assert "If you work alone, you cannot complete them." in audit
+        assert audit.people == {"tidytable": "✕"}
 
-        plan = team.run(printed.find_command(audit, "auditor explain tidytable"), 0)
+        plan = plans.print_plan(team, audit)
         assert "You cannot require 2 people on your GitHub plan." in plan
         assert "If you cannot complete step 1, stop there: the later steps would block every change." in plan
         assert "If you work alone, no setting can require a second person." in plan
@@ -70,7 +69,8 @@ def test_one_person_with_a_package_on_the_free_plan(tmp_path):
         team.clone.append("auditor.yaml", f"controls:\n{indent(values, '  ')}\n")
         team.run(printed.find_command(plan, "auditor baseline"), 0)
         team.merge("chore: configure the audit")
-        assert "A change to production needs 1 person" in team.run("auditor audit", 0)
+        audit = team.run("auditor audit", 0)
+        assert ("1 person signatures" in audit, audit.people) == (True, {"tidytable": "✓"})
 
         assert "If you work alone, require no review." in adoption.add_workflows(team)
         team.merge("ci: add the audits")
@@ -79,5 +79,5 @@ def test_one_person_with_a_package_on_the_free_plan(tmp_path):
         history.people(team.world, "noor")
         team.remote.collaborators["noor"] = "write"
         nights.run_night(team)
-        assert "You require 1." in nights.see_off_leaver(team, "noor")
+        assert "1 person signatures" in nights.see_off_leaver(team, "noor")
         nights.export_and_verify(team)

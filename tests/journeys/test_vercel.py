@@ -68,11 +68,11 @@ def test_vercel(tmp_path):
         adoption.uncomment(team, "If the review is your approval, uncomment the next line.")
         team.merge("chore: configure the audit")
         audit = team.run("auditor audit", 1)
-        assert "✕ One person can change production." in audit
+        assert audit.people == {"site": "✕"}
         assert "Then a change needs 2 people." in plans.follow_plan(team, audit)
 
         report = team.run("auditor audit -v", 1)
-        assert "✓ A change to production through Git needs 2 people" in report
+        assert report.people == {"site": "✓"}
         fixes.add_code_owners(team, report)
 
         with mock.patch.dict(team.terminal.variables, GITHUB_TOKEN=""):
@@ -83,5 +83,5 @@ def test_vercel(tmp_path):
         adoption.automate(team)
         answers.confirm_bypass_lists(team)
         pull_requests.check_changes(team, CHANGES)
-        assert "✓ A change to production through Git needs 2 people" in nights.see_off_leaver(team)
+        assert nights.see_off_leaver(team).people == {"site": "✓"}
         nights.export_and_verify(team)

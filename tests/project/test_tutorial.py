@@ -15,7 +15,7 @@ def test_commands_print_the_outputs_on_the_page(tmp_path: Path) -> None:
     page = tutorial.PAGE.read_text(encoding="utf-8")
     assert tutorial.follow(tmp_path) == page
     assert "Added 1 confirmation " in page  # none for the tokens that the team does not use
-    for outcome in ("✕ One person can change", "One person can now", "✓ proven       results"):
+    for outcome in ("can deploy `shop` alone", "One person can now", "✓ proven       results"):
         assert outcome in page
 
 

@@ -14,6 +14,7 @@ from auditor.config.shared_entries import expand_values
 from tests.auditing import ROOT
 from tests.cli.teams import open_team
 from tests.compare.check.clones import commit, edit
+from tests.helpers import screen
 from tests.servers.github.first_run import TOKENS
 
 TERMS = ("--reason", "Checked", "--requested-by", "ada", "--approved-by", "bo")
@@ -158,14 +159,15 @@ def test_the_commands_of_a_failed_night_make_the_next_one_pass(team, person, mon
             patch.setenv(name, value)
         code, output = team.run("app", "audit", f"--store={store}", "--format=text", f"--format=markdown={summary}")
 
-    download, *commands = re.findall(r"(?m)^  ((?:gh|auditor) .*)", output)
+    command = screen.read_part(output, "Next")
+    download, explain = command.split(" && ")
     assert (code, download) == (3, "gh run download 987 --name audit-runs --dir ../runs-987"), output
-    assert "\n".join([download, *commands]) in summary.read_text()
+    assert command in summary.read_text()
     assert "gh auth token" not in output + summary.read_text()
     store.rename("../runs-987")
-    for command in commands:
-        filled = command.replace("REASON", "Checked").replace("REQUESTER", "ada").replace("APPROVER", "bo")
-        assert person(*shlex.split(filled)[1:])[0] == 0
+    code, words = person(*shlex.split(explain)[1:])
+    assert code == 0
+    assert person(*shlex.split(re.search(r"`auditor (confirm .*?)`", words)[1]), *TERMS)[0] == 0
     pass_next_night(team, monkeypatch)
 
 
@@ -174,10 +176,13 @@ def test_only_the_audit_of_a_job_names_its_store(team, monkeypatch, capfd):
     monkeypatch.setenv("CI", "true")
     team.pay.rulesets[0].rules.clear()
 
-    assert "  auditor waive 1 --report 2 --store ../runs --reason REASON" in audit_night(team)[1]
+    assert screen.read_part(audit_night(team)[1], "Next") == "auditor explain --report 2 --store ../runs 1"
 
-    assert run(["report", "../report.json"]) == run(["explain", "1", *FILE]) == 0
-    assert len(re.findall(r"auditor waive \S+ --report \.\./report\.json --reason", capfd.readouterr().out)) >= 2
+    assert run(["report", "../report.json"]) == 0
+    assert screen.read_part(capfd.readouterr().out, "Next") == "auditor explain --report ../report.json 1"
+    for source in (FILE, ("--report", "2", "--store", "../runs")):
+        assert run(["explain", "1", *source]) == 0
+        assert f" {shlex.join(source)} --reason " in screen.read_part(capfd.readouterr().out, "Accept")
 
 
 def test_unsuitable_input_changes_nothing(team, person, tmp_path):

@@ -18,6 +18,7 @@ from auditor.cli import run
 from auditor.errors import UsageError
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.reports.common.problems import list_lines, list_problems
+from tests.helpers import screen
 from tests.helpers.repositories import git
 from tests.reports import compared, minimal
 
@@ -130,8 +131,9 @@ def test_worse_finding_replaces_its_entry():
 
 
 def test_commands_of_explain_work(capfd):
-    assert run(["explain", "1", "--offline"]) == 0
-    baseline, waive = (shlex.split(line)[1:] for line in capfd.readouterr().out.splitlines()[-2:])
+    assert run(["explain", "1", "--offline", "-v"]) == 0
+    output = capfd.readouterr().out
+    baseline, waive = (shlex.split(screen.read_part(output, label))[1:] for label in ("Or", "Accept"))
     assert ("--offline" in baseline, "--offline" in waive) == (True, True)
     assert (run(waive), run(baseline), run([*waive, *APPROVAL])) == (2, 0, 0)
 

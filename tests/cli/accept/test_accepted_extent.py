@@ -52,10 +52,10 @@ def edit(file, old, new):
 
 
 def audit(capfd, control=PINNED, *options):
-    """Return the exit code and the output without line breaks."""
+    """Return the exit code and both streams without line breaks."""
     capfd.readouterr()
     code = run(["audit", "--offline", "--fail-on", "low", "--control", control, *options])
-    return code, " ".join(capfd.readouterr().out.split())
+    return code, " ".join("".join(capfd.readouterr()).split())
 
 
 def accept(kind):

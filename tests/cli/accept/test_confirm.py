@@ -68,8 +68,8 @@ def test_a_kept_bypass_is_confirmed_with_its_actors(team):
     team.run("owner", "confirm", "--proposed", "--yes", *TERMS)
 
     assert read_entries(team)[0]["bypass_actors"] == {"role admin": "always"}
-    code, output = team.run("app")
-    assert (code, "except for the accepted bypass" in join_lines(output)) == (0, True), output
+    code, mark, words = team.read_mark("app", "-v")
+    assert (code, mark, "except for the accepted bypass" in words) == (0, "!", True), words
 
 
 def test_a_terminal_prompts_for_each_statement(team, monkeypatch):

@@ -17,6 +17,7 @@ from auditor.model.report import Report
 from auditor.reports.common.service_plan import list_steps
 from tests.cli.teams import open_team
 from tests.compare.check.clones import commit, edit
+from tests.helpers import screen
 from tests.policy.confirming import fill_in
 from tests.runs.assessment.stories import rows, text_of
 from tests.servers.github import history, rulesets
@@ -39,7 +40,8 @@ def team(request, tmp_path, monkeypatch, capfd):
 
 
 def read(team, role, *arguments):
-    code, output = team.run(role, *arguments)
+    """Return the exit code and the words of a command, or else of the complete audit."""
+    code, output = team.run(role, *(arguments or ("audit", "-v")))
     return code, " ".join(output.split())
 
 
@@ -55,17 +57,18 @@ def keep_bypass(team):
 
 
 def assert_accepted(team, role, actors="organization owners"):
-    code, words = read(team, role)
-    headline = f"◇ A change to production needs 2 people, except for the accepted bypass of {actors}."
-    assert (code, headline in words, "✓" in words) == (0, True, False), words
+    code, mark, words = team.read_mark(role, "-v")
+    number = re.search(r"◇ 2 people, except for the accepted bypass of (.*?)(?:,| \(confirmed\)| my-org/pay)", words)
+    assert (code, mark, number and number[1]) == (0, "!", actors), words
     assert "For read-only tokens" not in words
 
 
-def test_the_first_screen_offers_the_waiver_for_a_declared_bypass(team):
-    assert "Do not allow" in read(team, "owner")[1]
+def test_the_next_commands_lead_to_the_waiver_for_a_declared_bypass(team):
     team.configure('scope:\n  bypass_actors: ["organization owners"]\n')
-    words = read(team, "owner")[1]
-    assert ("Do not allow" in words, "pay needs a waiver" in words, "auditor waive P-" in words) == (False, True, True)
+    output = team.run("owner")[1]
+    for _ in ("problem", "plan"):
+        output = team.run("owner", *shlex.split(screen.read_part(output, "Next"))[1:])[1]
+    assert "auditor waive P-" in output
 
 
 def test_the_night_is_green_until_a_further_actor_can_bypass(team):
@@ -121,9 +124,9 @@ def test_a_number_with_other_open_questions_names_the_exception(team, tmp_path):
     team.paste_from_owner()
     report, exception = tmp_path / "report.json", EXCEPTION.removeprefix("2 people")
 
-    code, words = read(team, "action", "audit", "--format=text", f"--format=json={report}")
+    code, words = read(team, "action", "audit", "--format=markdown", f"--format=json={report}")
 
-    assert (code, f"? It is unknown whether one person can change production{exception}." in words) == (3, True), words
+    assert (code, f"It is unknown whether one person can change production{exception} " in words) == (3, True), words
     assert '"accepted_bypass"' not in report.read_text()
     assert f"needs 1 or {EXCEPTION}" in read(team, "action", "explain", "pay", "--report", str(report))[1]
     assert f"my-org/pay needs{exception}" in read(team, "action", "access", "--report", str(report))[1]
@@ -189,7 +192,7 @@ def test_the_bundle_gives_the_answer_of_the_night(team, tmp_path):
     team.run("app", "audit", *store)
     keep_bypass(team)
     team.paste_from_owner()
-    headline = re.search(r"◇ (A change .*?)\.", read(team, "app", "audit", *store)[1])[1]
+    headline = re.search(r"## auditor: \S+ (A change .*)", team.run("app", "audit", *store, "--format=markdown")[1])[1]
 
     assert run(["export", *store, "-o", str(tmp_path / "night.zip")]) == 0
 
@@ -445,6 +448,6 @@ def test_a_ruleset_without_a_bypass_list_ends_the_exception_if_it_requires_the_s
     )
     assert (code, f"/my-org/pay/settings/rules/{other.id} " in words) == (0, True), words
 
-    code, words = read(team, "app")
+    code, mark, words = team.read_mark("app", "-v")
 
-    assert (code, EXCEPTION in words, "needs 2 people" in words) == (0, has_exception, True), words
+    assert (code, EXCEPTION in words, mark) == (0, has_exception, "!" if has_exception else "✓"), words

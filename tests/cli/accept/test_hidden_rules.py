@@ -8,6 +8,7 @@ import pytest
 
 from tests.cli.teams import ADMINISTRATORS, CONTROLS, open_team
 from tests.compare.check.clones import edit
+from tests.helpers import screen
 from tests.servers.github import rulesets
 from tests.servers.github.world import Protection
 
@@ -19,7 +20,8 @@ def team(request, tmp_path, monkeypatch, capfd):
 
 def test_the_confirmation_of_a_bypass_list_lasts_until_the_ruleset_changes(team):
     code, output = team.run("app")
-    assert (code, "Ask an administrator of my-org/pay to run" in " ".join(output.split())) == (3, True), output
+    assert (code, "(ask an administrator)" in screen.read_part(output, "Not read")) == (3, True), output
+    assert "Ask an administrator of my-org/pay to run" in team.read_mark("app", "-v")[2]
 
     team.paste_from_owner()
 
@@ -32,7 +34,7 @@ def test_the_confirmation_of_a_bypass_list_lasts_until_the_ruleset_changes(team)
     rulesets.edit(team.pay.rulesets[0], "ada", "2026-11-24T09:00:00Z", name="renamed")
     code, output = team.run("app")
     assert (code != 0, "lapsed" in output) == (True, True), output
-    assert "replace these `confirmations`" in team.run("owner")[1]
+    assert "replace these `confirmations`" in team.run("owner", "explain", "pay")[1]
 
 
 def test_the_history_tells_confirmed_from_unknown(team, tmp_path):
@@ -62,8 +64,7 @@ def test_a_new_actor_ends_the_confirmation_although_the_time_is_the_same(team):
 @pytest.mark.parametrize("team", ["classic", "ruleset"], indirect=True)
 def test_other_hidden_settings_need_their_own_confirmation(team, role):
     team.paste_from_owner()
-    code, output = team.run(role)
-    assert (code, "✓ A change" in output) == (3, False), output
+    assert team.read_mark(role)[:2] == (3, "?")
 
     team.confirm_other_settings(role)
 
@@ -88,8 +89,8 @@ def test_the_confirmation_of_a_weak_rule_lapses_with_the_ruleset_that_made_it_sa
 
     team.pay.rulesets.remove(strict)
 
-    output = team.run("writer")[1]
-    assert ("✓ A change" in output, "lapsed" in output) == (False, True), output
+    _, mark, words = team.read_mark("writer")
+    assert (mark == "✓", "lapsed" in words) == (False, True), words
 
 
 def test_a_bypass_that_only_a_classic_rule_prevents_gets_no_confirmation(team):
@@ -99,7 +100,7 @@ def test_a_bypass_that_only_a_classic_rule_prevents_gets_no_confirmation(team):
 
     team.pay.protections[0].enforce_admins = False
 
-    assert "✓ A change" not in team.run("app")[1]
+    assert team.read_mark("app")[1] != "✓"
 
 
 def test_a_waived_bypass_is_not_confirmed_as_safe(team):
@@ -107,7 +108,7 @@ def test_a_waived_bypass_is_not_confirmed_as_safe(team):
     terms = "--reason", "Needed during the migration.", "--requested-by", "ada", "--approved-by", "bo"
     assert team.run("owner", "waive", "1", *terms)[0] == 0
 
-    output = team.run("owner")[1]
+    output = team.run("owner", "audit", "-v")[1]
 
     assert ("2 waived" in output, "For read-only tokens" in output) == (True, False), output
 
@@ -116,12 +117,12 @@ def test_a_bypass_is_not_confirmed_without_its_control(team):
     team.pay.rulesets.append(replace(team.pay.rulesets[0], id=43, name="weak", bypass_actors=[ADMINISTRATORS]))
     edit(team.root / "auditor.yaml", "branches.no_bypass, ", "")
 
-    assert re.findall(r"#ruleset/(\d+)/", team.run("owner")[1]) == ["42"]
+    assert re.findall(r"#ruleset/(\d+)/", team.run("owner", "explain", "pay")[1]) == ["42"]
 
 
 def test_the_confirmation_for_a_ruleset_of_the_organization_gives_no_pass_after_a_change(team, monkeypatch):
     team.organization.rulesets, team.pay.rulesets = team.pay.rulesets, []
-    assert "Ask an owner of the organization my-org" in " ".join(team.run("app")[1].split())
+    assert "Ask an owner of the organization my-org" in team.read_mark("app", "-v")[2]
     team.owner_token.scopes += ("admin:org",)
     team.paste_from_owner()
     team.assert_passes("app")
@@ -132,7 +133,7 @@ def test_the_confirmation_for_a_ruleset_of_the_organization_gives_no_pass_after_
     ):
         with monkeypatch.context() as patch:
             patch.setattr(*change)
-            assert "✓ A change" not in team.run("app")[1]
+            assert team.read_mark("app")[1] != "✓"
 
 
 def test_a_changed_service_keeps_the_number_that_confirmations_give(team):
@@ -145,7 +146,7 @@ def test_a_changed_service_keeps_the_number_that_confirmations_give(team):
     assert re.search(r"in `?my-org/pay`?: still 2 people \(confirmed\)", " ".join(output.split())), output
 
 
-def test_assumptions_do_not_displace_the_questions_that_cause_the_exit_code(team):
+def test_the_screen_leads_to_the_question_that_causes_the_exit_code(team):
     edit(team.root / "auditor.yaml", CONTROLS, f"{CONTROLS}, duties.bypasses_explained")
     team.pay.rulesets += [replace(team.pay.rulesets[0], id=number, name=f"more {number}") for number in (43, 44)]
     team.paste_from_owner()
@@ -153,11 +154,11 @@ def test_assumptions_do_not_displace_the_questions_that_cause_the_exit_code(team
 
     code, output = team.run("owner", "audit", ".")
 
-    words = " ".join(output.split())
-    assert (code, "✓ A change to production needs 2 people" in words) == (3, True), output
+    assert (code, screen.read_people(output)) == (3, {"pay": "✓"}), output
+    assert "(-v shows why)" in screen.read_part(output, "Not read")
+    assert screen.read_part(output, "Next").startswith("auditor ")  # without `cd .`
+    words = team.read_mark("owner", "-v")[2]
     assert "Fine-grained tokens cannot read past bypasses, even with this permission." in words
-    assert "All answers:" in words
-    assert "cd ." not in words
 
 
 def test_the_log_names_the_line_that_may_open_a_path(team):

@@ -84,7 +84,7 @@ def test_the_same_command_is_accepted_only_once(migration, capfd):
     assert audit(FORWARD) == 0
     edit(DEPLOY, "flyctl deploy", f"npx {PUSH}")
     assert audit(FORWARD) == 1
-    assert "--accept-data-loss (2)" in " ".join(capfd.readouterr().out.split())
+    assert "--accept-data-loss (2)" in capfd.readouterr().err
 
 
 @KINDS
@@ -94,7 +94,7 @@ def test_a_count_accepts_no_command_until_it_is_narrowed(migration, kind, narrow
     file.write_text(ITEMS.sub("    count: 1\n", named))
     capfd.readouterr()
     assert audit(FORWARD) == 1
-    assert "auditor upgrade" in " ".join(capfd.readouterr().out.split())
+    assert "auditor upgrade" in capfd.readouterr().err
     assert run([*narrow.split(), "--offline"]) == 0
     assert (ITEMS.search(named)[0] in file.read_text(), "count:" in file.read_text()) == (True, False)
     assert audit(FORWARD) == 0
@@ -140,7 +140,7 @@ def test_the_first_screen_states_once_what_a_waiver_does_not_cover(skip_list, ca
     edit(POLICY, "legacy-cron*", "*")
     capfd.readouterr()
     assert audit(EXEMPT) == 1
-    screen = " ".join(capfd.readouterr().out.split())
+    screen = " ".join("".join(capfd.readouterr()).split())
     assert screen.count("Not covered by the waiver") == 1
     assert "ghcr.io/my-org/* in namespace prod: exempts ghcr.io/my-org/*" in screen
 

@@ -48,9 +48,9 @@ def test_a_converted_confirmation_keeps_its_layout_and_weakens_nothing(auditor, 
     git(file.parent, "add", ".")
     git(file.parent, "commit", "-m", "Confirm")
 
-    assert "`auditor upgrade`" in " ".join(auditor("audit", file.parent, *OFFLINE).out.split())
+    assert "`auditor upgrade`" in " ".join(auditor("audit", file.parent, *OFFLINE, "-v").out.split())
     assert auditor("upgrade", file.parent, *OFFLINE).out.startswith("Converted ")
     assert file.read_bytes() != before
     assert file.read_bytes().count(b"  # kept\r\n") == before.count(b"\n")
-    assert "Not applied" not in auditor("audit", file.parent, *OFFLINE).out
+    assert "lapsed" not in auditor("audit", file.parent, *OFFLINE, "-v").out
     assert auditor("check", file.parent, "--base", "main", *OFFLINE).code == 0

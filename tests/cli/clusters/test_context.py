@@ -21,6 +21,7 @@ from tests.cli.clusters.running_clusters import (
     running,
     subjects,
 )
+from tests.helpers import screen
 
 # ruff: noqa: F811
 
@@ -54,15 +55,17 @@ def test_the_screen_says_what_was_left_out_and_how_to_continue(auditor, clusters
     clusters("prod-us", company())
     outcome = auditor("audit", *CONTEXT)
     assert outcome.code == 1
-    assert outcome.out.startswith("prod-us · 2 services · running cluster · ")
+    assert outcome.out.startswith("Services: 0 of 2 ready in cluster prod-us\n")
+    assert "`payments`" in screen.read_problems(outcome.out)[0]
+    assert "signatures (--registry)" in screen.read_part(outcome.out, "Not read")
+    assert screen.read_part(outcome.out, "Next") == "auditor explain --context prod-us 1"
+    whole = flat(auditor("audit", *CONTEXT, "-v").out)
     for text in (
-        "Production: payments, prod. Left out: stage, because of its name; the images quay.io/vendor/*, because",
-        "To read the registry, add `--registry ghcr.io`.",
-        "run `auditor init --context prod-us`.",
-        "Unsigned images can be deployed to production: `payments`",
-        "auditor explain --context prod-us 1",
+        "Production namespaces payments, prod",
+        "Left out: stage, because of its name; the images quay.io/vendor/*, because",
+        "Add `--registry` for ghcr.io.",
     ):
-        assert text in flat(outcome.out)
+        assert text in whole
 
 
 def test_one_service_is_a_table_too(auditor, clusters):
@@ -105,7 +108,7 @@ def test_a_policy_for_all_images_does_not_show_whose_they_are(auditor, clusters)
 def test_without_a_first_party_image_the_audit_lists_the_publishers_by_use(auditor, clusters):
     images = {"shop__web": "ghcr.io/acme/web:1", "shop__cart": "ghcr.io/acme/cart:1", "wiki__wiki": "quay.io/v/wiki:1"}
     clusters("prod-us", running(**images))
-    outcome = auditor("audit", *CONTEXT)
+    outcome = auditor("audit", *CONTEXT, "-v")
     assert outcome.code == 3
     assert 'images: ["ghcr.io/acme/*", "quay.io/v/*"]' in flat(outcome.out)
 
@@ -126,7 +129,7 @@ def test_a_namespace_that_the_configuration_omits_is_one_question(auditor, clust
     [asked] = [each for each in report["questions"] if each["id"] == "organization#unlisted-namespaces"]
     assert asked["text"] == "Namespace `payments` runs a first-party image, but is not evaluated."
     assert marks(report).keys() == {"my-app"}
-    assert "Not listed: `payments`." in flat(auditor("audit").out)
+    assert "payments" in screen.read_part(auditor("audit", "-v").out, "Not read")
     for answer, rows in zip(asked["answers"], ({"my-app", "ledger"}, {"my-app"}), strict=True):
         scope = settings["scope"] | yaml.safe_load(answer["example"])["scope"]
         (tmp_path / "auditor.yaml").write_text(json.dumps(settings | {"scope": scope}))
@@ -187,7 +190,7 @@ def test_a_registry_must_be_a_host(auditor, host):
 
 
 def test_an_audit_with_nothing_to_evaluate_names_the_option(auditor):
-    assert "To audit a running cluster, add `--context NAME`." in flat(auditor("audit").out)
+    assert screen.read_part(auditor("audit").out, "Next") == "auditor audit --context NAME"
 
 
 def test_the_home_folder_is_not_searched(auditor, clusters, tmp_path, monkeypatch):

@@ -43,7 +43,7 @@ def failed(auditor, *options):
 @pytest.mark.parametrize("name", ["waive", "baseline"])
 def test_the_printed_command_accepts_the_problem_in_the_next_audit(auditor, clusters, name):
     clusters("prod-us", company())
-    explained = auditor("explain", "1", *CONTEXT).out.replace("\\\n", " ")
+    explained = auditor("explain", "1", *CONTEXT, "-v").out.replace("\\\n", " ")
     words = shlex.split(re.search(rf"auditor ({name} .*)", explained)[1])
     assert "--context" in words
     before = report_of(auditor, *CONTEXT)
@@ -69,8 +69,9 @@ def test_other_namespaces_and_an_outage_are_no_change_of_the_rules(auditor, clus
 
     def night(objects, *options):
         clusters("prod-us", objects)
-        outcome = auditor("audit", *CONTEXT, "--as-of", f"2026-11-{next(days):02}T02:00:00Z", *options)
-        text = flat(outcome.out + auditor("diff", "previous", "latest").out)
+        outcome = auditor("audit", *CONTEXT, "-v", "--as-of", f"2026-11-{next(days):02}T02:00:00Z", *options)
+        differences = outcome.out.partition("\nNext: ")[2].partition("\nScope: ")[0]
+        text = flat(differences + auditor("diff", "previous", "latest").out)
         assert not re.search(r"Weaker rules|Another version|scope\.running|scope\.production\.namespaces", text)
         return outcome.code
 
@@ -86,14 +87,15 @@ def test_a_list_that_omits_a_running_namespace_weakens_the_rules(auditor, cluste
     (tmp_path / "auditor.yaml").write_text(NIGHTLY)
     auditor("audit", *CONTEXT)
     (tmp_path / "auditor.yaml").write_text(NIGHTLY + "scope: {production: {namespaces: [prod]}}")
-    assert "Weaker rules: `payments` was removed from `scope.production" in flat(auditor("audit", *CONTEXT).out)
+    assert "Weaker rules: `payments` was removed from `scope.production" in flat(auditor("audit", *CONTEXT, "-v").out)
 
 
 def test_a_context_that_is_left_out_weakens_the_rules(auditor, clusters):
     clusters("prod-us", company())
     clusters("prod-eu", company())
     auditor("audit", *CONTEXT, "--context", "prod-eu", "--store", "runs")
-    assert "Weaker rules: `prod-eu` was removed from `--context`" in auditor("audit", *CONTEXT, "--store", "runs").out
+    outcome = auditor("audit", *CONTEXT, "--store", "runs", "-v")
+    assert "Weaker rules: `prod-eu` was removed from `--context`" in outcome.out
 
 
 @pytest.mark.parametrize("is_checkout", [False, True])
@@ -125,7 +127,7 @@ def test_the_run_store_still_opens_after_init(auditor, clusters):
     clusters("prod-us", company())
     auditor("audit", *CONTEXT, "--store", "runs")
     assert auditor("init", *CONTEXT).code == 0
-    outcome = auditor("audit", "--store", "runs")
+    outcome = auditor("audit", "--store", "runs", "-v")
     assert outcome.code == 1, outcome.err
     assert "Weaker rules" not in outcome.out
 

@@ -22,6 +22,7 @@ from tests.cli.clusters.running_clusters import (
     running,
 )
 from tests.collectors.kubernetes.api_server import serving_objects
+from tests.helpers import screen
 from tests.helpers.repositories import git
 from tests.readers.oci.stores import facts
 from tests.readers.oci.writing import Shelf
@@ -102,8 +103,8 @@ def test_the_listed_images_outrank_the_type_of_registry(auditor, clusters, tmp_p
     images = [f"{ECR}/admin", f"{ECR}/shop/*", f"{ECR}/docker-hub/*"]
     (tmp_path / "auditor.yaml").write_text(json.dumps({"scope": {"production": {"images": images}}}))
     assert marks(report_of(auditor, *CONTEXT)).keys() == {"admin", "web", "redis"}
-    screen = flat(auditor("audit", *CONTEXT).out)
-    assert f"Left out: the images in {ECR}/vendor/* that `scope.production.images` does not list." in screen
+    whole = flat(auditor("audit", *CONTEXT, "-v").out)
+    assert f"Left out: the images in {ECR}/vendor/* that `scope.production.images` does not list." in whole
 
 
 @pytest.mark.parametrize("kind", ["CronJob", "StatefulSet"])
@@ -126,24 +127,26 @@ def test_files_and_clusters_give_the_same_mark_for_workloads_without_rollouts(au
 def test_the_role_view_gives_the_question_about_permissions_first(auditor, clusters, monkeypatch):
     answer_with(monkeypatch, 403, *HIDDEN_FROM_VIEW)
     clusters("prod-us", company())
-    screen = flat(auditor("audit", *CONTEXT).out)
-    assert "Q1: The account lacks the permission to list" in screen
-    assert "Run `auditor init --kubernetes`" in screen
-    assert "Services can be missing" in screen
+    outcome = auditor("audit", *CONTEXT)
+    assert "The account lacks the permission to list" in outcome.err
+    assert "Run `auditor init --kubernetes`" in outcome.err
+    assert screen.read_part(outcome.out, "Not read").startswith("some workloads (not permitted)")
     whole = flat(auditor("audit", *CONTEXT, "-v").out)
+    assert "Q1: The account lacks the permission to list" in whole
+    assert "Services can be missing" in whole
     assert "`rollouts.argoproj.io`" in whole
     assert "No production images are configured" not in whole
     assert marks(report_of(auditor, *CONTEXT)) == dict.fromkeys(("cart", "mail", "pay"), "??✕???")
 
 
 def test_an_unread_cluster_comes_first_and_does_not_look_clean(auditor, clusters):
-    screen = flat(auditor("audit", "--context", "wrong").out)
-    assert screen.index("Cluster `wrong` could not be read.") < screen.index("? Unknown")
-    assert "No problems" not in screen
-    assert "– migrations" not in screen
     clusters("prod-us", company())
-    screen = flat(auditor("audit", *CONTEXT, "--context", "wrong").out)
-    assert screen.index("Cluster `wrong` could not be read.") < screen.index("✕ Failed")
+    for options, code in ((), 3), (CONTEXT, 1):
+        outcome = auditor("audit", *options, "--context", "wrong")
+        assert outcome.code == code
+        assert outcome.err.startswith("auditor: Could not read cluster wrong. The kubeconfig contains no context")
+        assert screen.read_part(outcome.out, "Not read").startswith("cluster wrong (failed)")
+        assert "wrong" not in screen.read_marks(outcome.out)
 
 
 def test_explain_without_services_names_the_option(auditor):
@@ -161,7 +164,7 @@ def test_explain_without_services_names_the_option(auditor):
 )
 def test_an_application_with_an_unread_source_names_the_option(auditor, tmp_path, source):
     check_out(tmp_path, application(**source))
-    assert "add `--context NAME`" in flat(auditor("audit").out)
+    assert "a cluster (--context)" in screen.read_part(auditor("audit").out, "Not read")
 
 
 def test_the_first_answer_for_a_plugin_is_the_cluster(auditor, tmp_path):
@@ -174,18 +177,18 @@ def test_the_first_answer_for_a_plugin_is_the_cluster(auditor, tmp_path):
 def test_a_command_is_set_off_from_the_sentence_before_it(auditor, clusters, monkeypatch):
     answer_with(monkeypatch, 401, "/")
     clusters("prod-us", [])
-    assert "another context. Evidence: `kubectl get --raw /apis`" in flat(auditor("audit", *CONTEXT).out)
+    assert "rejects the credentials. Evidence: `kubectl get --raw /apis`" in flat(auditor("audit", *CONTEXT, "-v").out)
 
 
 def test_the_texts_of_a_cluster_that_was_read(auditor, clusters):
     clusters("prod-us", company())
-    whole = flat(auditor("audit", *CONTEXT, "-v").out)
+    output = auditor("audit", *CONTEXT, "-v").out
+    whole = flat(output)
     assert "so they may have migrations" in whole
     assert "Clone the repositories that build them" in whole
     assert "requires sources.kubernetes " not in whole
-    screen = flat(auditor("audit", *CONTEXT).out)
-    assert "Services can be missing" not in screen
-    assert "--context NAME" not in screen
+    assert "Services can be missing" not in whole
+    assert "--context" not in screen.read_part(output, "Not read")
 
 
 def test_a_signature_without_trusted_signers_joins_the_question_about_them(auditor, clusters):
@@ -202,4 +205,4 @@ def test_a_server_that_does_not_respond_is_named_with_its_port(auditor, clusters
     monkeypatch.setattr("auditor.readers.http.client._pause", lambda _: 0)
     monkeypatch.setattr(running_clusters, "serving_objects", lambda _: None)
     address = clusters("prod-us", []).url.partition("://")[2]
-    assert f"{address} did not respond" in flat(auditor("audit", *CONTEXT).out)
+    assert f"{address} did not respond" in auditor("audit", *CONTEXT).err

@@ -57,9 +57,9 @@ def test_add_ons_mirrors_and_previews_change_no_row(auditor, clusters):
     after = report_of(auditor, *CONTEXT)
     assert (marks(after), after["scope"]["production"]["namespaces"]) == (marks(before), ["prod"])
     assert subjects(after, "fail") == subjects(before, "fail")
-    screen = flat(auditor("audit", *CONTEXT).out)
-    assert "Left out: shop-pr-482, because of its name;" in screen
-    assert f"{ECR}/upstream/*" in screen
+    whole = flat(auditor("audit", *CONTEXT, "-v").out)
+    assert "Left out: shop-pr-482, because of its name;" in whole
+    assert f"{ECR}/upstream/*" in whole
 
 
 def test_an_image_from_a_cloud_registry_beside_a_service_gets_no_row(auditor, clusters):
@@ -88,7 +88,7 @@ def test_the_listed_images_outrank_the_name_of_the_organization(auditor, cluster
     (tmp_path / "auditor.yaml").write_text(json.dumps({"scope": {"production": {"images": ["ghcr.io/my-org/*"]}}}))
     clusters("prod-us", verifying("*", prod__keycloak="registry.my-org.example/upstream/keycloak:26.0.7"))
     assert "keycloak" not in marks(report_of(auditor, *CONTEXT))
-    assert "the images in registry.my-org.example/upstream/* that" in flat(auditor("audit", *CONTEXT).out)
+    assert "the images in registry.my-org.example/upstream/* that" in flat(auditor("audit", *CONTEXT, "-v").out)
 
 
 def test_a_preview_is_no_question_and_is_production_only_if_it_is_listed(auditor, clusters, tmp_path):

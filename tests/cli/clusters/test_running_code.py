@@ -158,7 +158,7 @@ def test_an_unmerged_commit_is_a_finding_of_its_service(auditor, company):
     assert commit[:7] not in auditor("explain", "mail").out
     company.configure(controls={"select": [CONTROL]})
     assert statuses(report_of(auditor)) == {orders: "fail", mail: "pass"}
-    text = flat(auditor("explain", "1").out)
+    text = flat(auditor("explain", "1", "-v").out)
     assert "orders runs code that is not on `main`" in text
     assert f"was built from commit {commit[:7]}." in text
 

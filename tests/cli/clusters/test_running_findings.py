@@ -49,7 +49,7 @@ def test_an_unmerged_commit_is_first_and_marked_for_its_service(run, company):
     commit = company.commit()
     git(company.folder, "checkout", "-q", "main")
     company.pay["status"]["history"] = [{"revision": commit}]
-    assert "Already in production explain 1 1 Production runs manifests that were not merged" in run("audit")
+    assert re.search(rf"exit code 1 1\. [^>]*{commit[:7]}", run("audit"))
     sentence = rf"[^✕?]*{commit[:7]}"
     assert re.search(rf"✕ {sentence}[^✕?]* Next: auditor explain [^✕?]*1 ", run("explain", "pay"))
     assert not re.search(f"✕ {sentence}", run("explain", "ledger"))
@@ -58,12 +58,13 @@ def test_an_unmerged_commit_is_first_and_marked_for_its_service(run, company):
     )
 
 
-def test_an_image_of_an_unmerged_commit_precedes_all_plans():
+def test_an_image_of_an_unmerged_commit_precedes_all_plans_that_stop_no_outsider():
     evidence = auditing.demo()
     built = {name: replace(each, branch="") for name, each in evidence.running_commit.items() if "/pay@" in name}
     report = auditing.judge(replace(evidence, running_commit={**evidence.running_commit, **built}))
-    first, *others = list_problems(report)
-    assert first.controls == ["duties.running_code_merged"]
+    first, second, *others = list_problems(report)
+    assert first.path.outsider
+    assert second.controls == ["duties.running_code_merged"]
     assert any(each.steps for each in others)
     marked = {row.name: row.running_findings for row in report.readiness.services if row.running_findings}
     assert [name for name, found in marked.items() if any("not on" in each.sentence for each in found)] == [
@@ -96,7 +97,7 @@ def test_the_command_for_a_delivery_needs_no_namespace(run, company):
     git(company.folder, "checkout", "-qb", "hotfix")
     company.pay["status"]["history"] = [{"revision": company.commit()}]
     git(company.folder, "checkout", "-q", "main")
-    command = "┌─ kubectl get applications.argoproj.io -A --field-selector=metadata.name=pay"
+    command = "kubectl get applications.argoproj.io -A --field-selector=metadata.name=pay"
     assert command in run("explain", "1")
 
 
@@ -109,5 +110,5 @@ def test_a_binding_is_one_problem(run, problems, company):
     company.others += grant("applications")
     (problem,) = problems(PEOPLE)
     assert (problem["number"], problem["controls"]) == (1, ["credentials.no_direct_access", PEOPLE])
-    assert "allows the group to edit Application" in run("audit")
+    assert "allows the group to edit Application" in run("explain", "1")
     assert "Delete each binding that allows a member of the group `developers`" in run("explain", "pay")

@@ -9,6 +9,7 @@ import pytest
 import yaml
 
 from tests import auditing
+from tests.helpers import screen
 
 DEMO = Path(__file__).parents[3] / "reports/demo/report.json"
 
@@ -234,8 +235,9 @@ def test_examples_are_for_the_ci_system_of_the_folder(auditor, tmp_path, monkeyp
     assert hidden not in fix
 
 
-def test_a_number_explains_its_fix(explain):
-    assert explain("3").out.startswith("3 An administrator can bypass")
+def test_a_number_explains_its_fix(auditor, explain):
+    listed = screen.read_problems(auditor("report", DEMO).out)[1].partition(" --> ")[0]
+    assert re.fullmatch(rf"2 of \d+ · .* {re.escape(listed)}", screen.read_part(explain("2").out, "Problem"))
     got = explain("999")
     assert got.code == 2
     assert "Use a number from 1 to " in got.err

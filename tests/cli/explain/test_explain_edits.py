@@ -1,6 +1,7 @@
 """`auditor explain --edits` prints each edit of a file once, and the jobs still work after them."""
 
 import re
+import shlex
 import subprocess
 
 import msgspec
@@ -8,7 +9,8 @@ import pytest
 
 from auditor.cli import run
 from auditor.model.report import Report
-from tests.helpers import workflows
+from tests import auditing
+from tests.helpers import screen, workflows
 from tests.helpers.edits import find_contradictions
 from tests.helpers.workflows import write_file
 
@@ -164,8 +166,11 @@ def test_an_edit_names_the_problem_to_waive_and_repeats_no_notes(shop, capfd):
     assert re.search(r"The notes of edit \d also apply", words), words
 
 
-def test_the_first_screen_names_the_list(shop, capfd):
-    assert re.search("To do: .*explain.* --edits", print_output(capfd, "audit"))
+def test_a_problem_leads_to_the_list(capfd):
+    command = "auditor explain --report " + shlex.quote(str(auditing.ROOT / "reports/demo/report.json"))
+    run([*shlex.split(command)[1:], "2"])
+    run(shlex.split(screen.read_part(capfd.readouterr().out, "Next"))[1:])
+    assert f"Edits of files for all services: {command} --edits" in capfd.readouterr().out
 
 
 def test_an_edit_that_needs_an_environment_follows_the_settings(capfd):

@@ -61,7 +61,7 @@ def test_a_finding_and_a_question_end_with_the_reason(explain, name, text):
 
 
 def test_a_numbered_fix_has_the_reason(explain):
-    assert SHIP in explain("1")
+    assert SHIP in explain("1", "-v")
 
 
 def test_a_report_has_no_jobs(explain, tmp_path):

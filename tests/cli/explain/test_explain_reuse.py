@@ -1,6 +1,7 @@
 """`auditor explain` uses the report of the last audit, but only while nothing has changed."""
 
 import os
+import re
 import subprocess
 import time
 from pathlib import Path
@@ -197,13 +198,13 @@ def test_an_unusable_cache_does_not_fail_the_audit(auditor, tmp_path):
     assert not is_reused(auditor)
 
 
-def test_a_problem_fits_two_screens_and_verbose_has_the_rest(auditor):
+def test_a_problem_fits_one_screen_and_verbose_has_the_rest(auditor):
     for number in range(30):
         Path(f"deploy/{number}.yaml").write_text(POD.replace("name: shop", f"name: shop{number}"))
     auditor("audit", *OPTIONS)
     short, whole = (auditor("explain", "1", *OPTIONS, *more).out for more in ((), ("-v",)))
-    assert len(short.splitlines()) <= 80 < len(whole.splitlines())
-    hidden = whole.count("default/prod/Pod/") - short.count("default/prod/Pod/")
-    assert f"Not shown: the details of {hidden} findings. To see everything, add -v." in short
-    assert "Not shown" not in whole
+    assert len(short.splitlines()) <= 33 < len(whole.splitlines())
+    files = [set(re.findall(r"deploy/\w+\.yaml", each)) for each in (short, whole)]
+    assert len(files[1]) == 31
+    assert f" and {len(files[1] - files[0])} more\n" in short
     assert "auditor waive" in short

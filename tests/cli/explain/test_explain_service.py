@@ -124,4 +124,5 @@ def test_no_number_is_promised_while_a_question_remains(plan):
 def test_a_problem_has_its_controls_and_its_step(plan):
     output = plan(DEPLOY, github({"approvals": 1}, None, PRODUCTION), name="1", options=["-v"])
     assert "branches.stale_approvals_dismissed" in output
-    assert_order(output, "branches.last_push_approved", "This is step 1 of 1 in the plan of my-org/pay.")
+    assert_order(output, "This is step 1 of 1 in the plan of my-org/pay.", "branches.last_push_approved")
+    assert output.endswith("Next: auditor explain --report report.json my-org/pay")

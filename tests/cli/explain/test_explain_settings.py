@@ -155,10 +155,9 @@ def test_the_short_list_adds_a_second_person_and_counts_the_other_settings(team)
     assert "leaves out" not in whole
 
 
-def test_the_first_screen_and_the_plan_name_the_list(team):
+def test_the_plan_names_the_list(team):
     team.pay.rulesets[0].bypass_actors = [OWNERS]
-    for arguments in (["audit"], ["explain", "pay"]):
-        assert re.search("an owner: .*explain.* --settings", team.run("owner", *arguments)[1])
+    assert re.search("an owner: .*explain.* --settings", team.run("owner", "explain", "pay")[1])
 
 
 def test_the_list_takes_no_argument(capfd):

@@ -66,7 +66,7 @@ def test_diff_names_an_edited_description_as_the_cause(auditor, tmp_path):
 def test_the_description_to_complete_is_in_the_explanation_and_not_on_the_first_screen(auditor, tmp_path):
     collect(tmp_path, "./bin/ship --env production", "")
     assert "programs:" not in auditor("audit", "--offline").out
-    assert '["./bin/ship"]' in auditor("explain", "--offline", "1").out
+    assert '["./bin/ship"]' in auditor("explain", "--offline", "1", "-v").out
 
 
 def test_an_unlisted_option_before_the_subcommand(auditor, tmp_path):
@@ -106,7 +106,7 @@ def test_a_missing_manifest_is_no_image(auditor):
         ),
     ],
 )
-def test_the_screen_and_the_reason_name_the_assumed_effect(auditor, tmp_path, description, assumption, reason):
+def test_the_report_and_the_reason_name_the_assumed_effect(auditor, tmp_path, description, assumption, reason):
     collect(tmp_path, "./bin/ship deploy --env production", description)
-    assert assumption in " ".join(auditor("audit", "--offline").out.split()).partition("Assumed: ")[2]
+    assert assumption in " ".join(auditor("audit", "--offline", "-v").out.split()).partition(" Assumptions ")[2]
     assert reason in " ".join(auditor("explain", "--offline", "production").out.split())

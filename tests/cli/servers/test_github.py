@@ -370,7 +370,7 @@ def test_bypasses_have_a_period_of_their_own(collect, auditor, tmp_path):
     collect("my-org/pay")
     with (tmp_path / "auditor.yaml").open("a") as file:
         file.write("    since: 365d\ncontrols: {select: [duties.bypasses_explained]}\nstore: {place: runs}\n")
-    got = auditor("audit", *AS_OF, "--format", "text", "--format", "html=r.html", "--format", "markdown=r.md")
+    got = auditor("audit", *AS_OF, "-v", "--format", "text", "--format", "html=r.html", "--format", "markdown=r.md")
     assert got.code == 0, got.err
     for text in (" ".join(got.out.split()), (tmp_path / "r.html").read_text(), (tmp_path / "r.md").read_text()):
         assert "covers only 2026-10-27 to 2026-11-24" in text

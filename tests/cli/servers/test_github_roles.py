@@ -52,7 +52,8 @@ def test_hidden_settings_are_one_question(run, role):
     questions = list_questions(run, role)
     [question] = [one for name, one in questions.items() if not name.startswith("ruleset/")]
     assert ASK in question["answers"][0]["text"]
-    assert (ASK if role == "action" else "An owner's token can answer 2 questions.") in run(role, "audit")
+    reader = "an administrator" if role == "action" else "an owner"
+    assert f"Not read: some GitHub settings (ask {reader})" in run(role, "audit")
 
 
 def test_an_app_is_told_its_only_missing_permission(run, world):

@@ -95,7 +95,7 @@ def test_missing_token_does_not_change_the_exit_code(audit, github):
 
 def test_exit_code_if_every_result_needs_the_settings(audit, auditor):
     """Nothing was evaluated, as with controls that only read the settings on GitHub."""
-    got = auditor("audit", "--control", "duties.production_gated")
+    got = auditor("audit", "--control", "duties.production_gated", "-v")
     assert got.code == 4
     assert "Exit code 4: all results need a source that is not configured" in got.out
     assert "without effect on the exit code" not in got.out
@@ -131,7 +131,7 @@ def test_job_with_two_triggers_counts_once(audit, auditor, name):
     (audit.folder / ".github/workflows/deploy.yml").write_text(workflow + check)
     (report := audit.folder.parent / "report.json").write_text((got := audit()).out)
     assert sum(result["control"] == "duties.production_gated" for result in got.report["results"]) == 2
-    assert "1 job may run without an approval" in auditor("report", report, "--format", name).out
+    assert "1 job may run without an approval" in auditor("report", report, "-v", "--format", name).out
 
 
 def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
@@ -145,7 +145,8 @@ def test_environment_alone_does_not_fix_the_finding(audit, auditor, github):
     after.write_text((got := audit()).out)
     assert (status(got), got.code) == ("unknown", 0)
     screen, text = (" ".join(auditor("report", after, *options).out.split()) for options in ((), ("-v",)))
-    assert all(part in screen for part in ("1 job may run without an approval", COMMAND))
+    assert "Not read: GitHub settings (set GITHUB_TOKEN)" in screen
+    assert COMMAND in text
     assert ": 1 job may run without an approval, because the settings on GitHub were not read." in text
     details = " ".join(auditor("explain", "duties.production_gated", "deploy", "--report", after).out.split())
     assert all(part in details for part in ("only production branches", "gh secret list", COMMAND))

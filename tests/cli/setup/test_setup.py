@@ -13,6 +13,7 @@ from auditor import config
 from auditor.collect.runner import create_tasks
 from auditor.collectors.github.setup import PARAMETERS
 from tests import auditing, real
+from tests.helpers import screen
 from tests.helpers.repositories import git
 
 FILE = Path("auditor.yaml")
@@ -114,7 +115,9 @@ def test_choice_only_reports_the_prerequisites(auditor, shop, is_chosen, code):
     edit(FILE, "  production:\n", "  production:\n    images: [ghcr.io/acme/*]\n")
     if is_chosen:
         edit(FILE, "# controls:\n#   advise", "controls:\n  advise")
-    assert ("postponed in auditor.yaml (" if is_chosen else "✕ rollouts") in auditor("audit").out
+    output = auditor("audit").out
+    [marks] = screen.read_marks(output).values()
+    assert (marks[4], " postponed · " in output) == ("!" if is_chosen else "✕", is_chosen)
     auditor("baseline")
     git(shop, "add", "-A")
     git(shop, "commit", "-q", "-m", "Start")

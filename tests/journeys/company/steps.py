@@ -5,6 +5,7 @@ import re
 from collections.abc import Mapping
 from unittest import mock
 
+from tests.helpers import screen
 from tests.journeys import adoption, printed
 from tests.journeys.clone import Clone
 from tests.journeys.journey import Journey
@@ -64,9 +65,11 @@ def apply_settings(journey: Journey, settings: Output) -> None:
 
 
 def waive(journey: Journey, report: Output, reasons: Mapping[str, str], signers: str = _WAIVING) -> None:
-    """Run one command for each reason. `reasons`: a pattern for the start of titles -> their reason."""
-    for title, reason in reasons.items():
-        names = " ".join(re.findall(rf"Problem \d+: {title}.*?· (P-\w+)", report.words))
+    """Run one command for each reason. `reasons`: a pattern for the first control of problems -> their reason."""
+    pattern = r"✕ [A-Z]+ (\w+\.\w+) .* · (P-\w+)"
+    problems = re.findall(pattern, "\n".join(screen.read_problems(report.text)))
+    for controls, reason in reasons.items():
+        names = " ".join(identity for control, identity in problems if re.fullmatch(controls, control))
         journey.run(f"auditor waive {names} --reason '{reason}' {signers}", 0)
 
 

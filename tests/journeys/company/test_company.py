@@ -8,6 +8,7 @@ import zipfile
 
 import pytest
 
+from tests.helpers import screen
 from tests.journeys import journey, nights, printed, pull_requests
 from tests.journeys.company import fernbill, steps
 from tests.journeys.team import Change
@@ -15,9 +16,9 @@ from tests.journeys.team import Change
 INIT = "auditor init --github 'fernbill/*' --process reviewed --prerequisites later --github-check --github-workflow"
 ANSWER = "needs 2 people, except for the accepted bypass of organization owners in 1 service"
 REASONS = {
-    "One person can change production": "Owners can merge in an outage",
-    "A change was merged without": "Reviewed afterward by nora",
-    "(?:Faulty changes can pass|Unreviewed code can access)": "ENG-120 adds scans, and an environment for plans",
+    "duties.two_people_at_least": "Owners can merge in an outage",
+    "duties.changes_reviewed": "Reviewed afterward by nora",
+    "pipelines.pr_validates|credentials.trust_condition": "ENG-120 adds scans, and an environment for plans",
 }
 STATEMENTS = [
     "fernbill#app/claude/approvals-off",
@@ -55,7 +56,9 @@ def adopt(team, quarter):
     team.log_in("nora")
     steps.complete_workflows(team, team.run(INIT, 0))
     report = team.run("auditor audit -v", 1)
-    assert not re.search(r"Problem \d+:[^·]*(handbook|data-scripts|sdk-js)", report.words)
+    problems = screen.read_problems(report.text)
+    assert problems
+    assert not [each for each in problems if re.match(r"[^·]*(handbook|data-scripts|sdk-js)", each)]
     command = printed.find_command(team.run("auditor explain platform", 0), "auditor changes")
     team.run(f"{command} --format json=../before.json", 1)
     steps.edit_files(report, team.clone, quarter.infra)
@@ -135,15 +138,17 @@ def test_company_with_five_repositories(tmp_path):
         assert [each.bypass_actors for each in team.remote.rulesets] == [[fernbill.BYPASS]]
         assert len(quarter.infra.remote.rulesets) == 1
         assert settle(team) == STATEMENTS
-        assert ANSWER in nights.run_night(team, by_hand=True)
+        assert nights.run_night(team, by_hand=True).people == {"platform": "!"}
+        assert ANSWER in nights.read_answer(team)
         assert len(team.commands) + team.runner.count <= 15
         assert not (team.clone.folder / "auditor-baseline.yaml").exists()
 
         check_pull_requests(team)
-        answer = nights.run_night(team).find(r"◇ (A change .*?\.)")
+        nights.run_night(team)
+        answer = nights.read_answer(team)
         verified = nights.export_and_verify(team, f"{quarter.start}..{team.world.now[:10]}")
         with zipfile.ZipFile(team.clone.folder / verified.find(r"(\S+\.zip): valid")) as bundle:
             check_bundle(bundle, quarter, before, answer)
 
         fernbill.create_repository(team.world, "pdf", files={".github/workflows/deploy.yml": FLY})
-        assert "✕ 1 of 2 services can be changed without a second person." in nights.run_night(team, 1)
+        assert nights.run_night(team, 1).people == {"pdf": "✕", "platform": "!"}

@@ -15,9 +15,9 @@ from tests.runs.assessment.stories import rows
 INIT = "auditor init --github 'larkspur/*' --process reviewed --prerequisites later --github-workflow"
 
 REASONS = {
-    "One person can change production": "Owners can merge in an outage",
-    "Unreviewed code can access the cloud account": "The role for plans can only read",
-    "(?:Faulty changes can pass|Status checks do not)": "LRK-510 adds scans and required checks",
+    "duties.two_people_at_least": "Owners can merge in an outage",
+    "credentials.trust_condition": "The role for plans can only read",
+    "pipelines.pr_validates|branches.required_checks": "LRK-510 adds scans and required checks",
 }
 
 
@@ -38,12 +38,12 @@ def see_and_record(team, quarter):
     rows = json.loads((team.folder / "register.json").read_text())["rows"]
     failed = [row["title"] for row in rows if any(test["status"] == "fail" for test in row["tests"].values())]
     assert failed == [quarter.hotfix.title]
-    assert "can be changed without a second person" in team.run(printed.find_command(created, "auditor audit"), 1)
+    assert "✕" in team.run(printed.find_command(created, "auditor audit"), 1).people.values()
     steps.exclude_upload(team.clone)
 
     adoption.store_token(team, created, company.ENGINEER)
     steps.merge(team, team.clone, "LRK-500 Audit every night")
-    assert "No regression" in nights.run_night(team, 0, by_hand=True)
+    assert "· no regression ·" in nights.run_night(team, 0, by_hand=True)
     nights.export_and_verify(team)
     assert f"{company.LEAVER} left on {quarter.last_day}, and kept access" in nights.read_cover(team)
 
@@ -126,8 +126,9 @@ def enforce(team):
     """Stage 4."""
     team.clone.edit({"auditor.yaml": re.sub(r"fail_for: .*", "fail_for: problems", team.clone.read("auditor.yaml"))})
     assert steps.merge(team, team.clone, "LRK-507 Enforce the audit").code == 0
-    night = nights.run_night(team, 0)
-    assert "needs 2 people, except for the accepted bypass of organization owners and role admin." in night
+    assert set(nights.run_night(team, 0).people.values()) == {"!"}
+    answer = nights.read_answer(team)
+    assert answer.endswith("needs 2 people, except for the accepted bypass of organization owners and role admin")
 
 
 def assert_nothing_is_given_up(team, quarter):

@@ -11,13 +11,13 @@ from typing import Any
 
 import yaml
 
+from tests.helpers import screen
 from tests.helpers.pasting import fill_in, paste
 from tests.helpers.repositories import git
 from tests.journeys import printed
 from tests.journeys.starter.following import make_edits, run_auditor
 from tests.journeys.terminal import Output
 
-READY = "✓ signatures ✓ digests ✓ migrations ✓ rollouts ✓ SBOM"
 _PARENTS = {"images": ["scope", "production"], "manifests": ["sources", "kubernetes"]}
 """The keys of auditor.yaml for which the starter prints an instruction, because their mappings have only one line."""
 
@@ -112,7 +112,8 @@ class Reader:
 
     def finish(self, service: str) -> Path:
         """Check the five marks, and return the repository."""
-        assert READY in self.run("audit"), self.explain(service).text
+        [marks] = screen.read_marks(self.run("audit").text).values()
+        assert marks[1:] == "✓✓✓✓✓", self.explain(service).text
         return self.folder
 
 

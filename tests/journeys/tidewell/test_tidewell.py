@@ -12,8 +12,8 @@ from tests.journeys.tidewell import company, pull_requests, roles, steps
 
 INIT = "auditor init --github 'tidewell/*' --process reviewed --prerequisites later --github-workflow"
 REASONS = {
-    "One person can change production": "Owners can merge in an outage",
-    "(?:Unreviewed code can access|Faulty changes|An untested|An image can)": "TW-510 adds scans and tests",
+    "duties.two_people_at_least": "Owners can merge in an outage",
+    "credentials.trust_condition|pipelines.(pr_validates|main_green_before_tag|scan_before_publish)": "TW-510 adds scans and tests",
 }
 STATEMENTS = {
     r"tidewell/mono#input/.*",  # only the reviewed job `build` can write to the registry
@@ -23,8 +23,8 @@ STATEMENTS = {
 }
 """The statements that are true for Tidewell. None says that updates need a person, or that approvals are off."""
 ANSWER = (
-    "◇ A change to production needs 2 people, with 2 exceptions: organization owners can bypass the rules, and "
-    "renovate[bot] merges updates in 4 of 4 services."
+    "A change to production needs 2 people, with 2 exceptions: organization owners can bypass the rules, and "
+    "renovate[bot] merges updates in 4 of 4 services"
 )
 
 
@@ -38,7 +38,7 @@ def see_and_record(team, quarter):
     adoption.store_token(team, created, company.ENGINEER)
     steps.merge(team, team.clone, "ci: audit every night (TW-500)")
     night = nights.run_night(team, 0, by_hand=True)
-    assert ("No regression" in night, "Passed" in night) == (True, False)
+    assert "· no regression ·" in night
     nights.export_and_verify(team)
     assert len(team.commands) + team.runner.count <= 6
     assert not re.search(r"(?m)^(confirmations:|  - )", team.clone.read("auditor.yaml"))
@@ -55,7 +55,7 @@ def live_through_nights(team):
     assert "Any branch or tag can deploy to production" in nights.run_night(team, 1)
     outage = team.github.order("/repos/tidewell/mono/environments", status=502)
     night = nights.run_night(team, None)
-    assert (night.code in {1, 3}, "No regression" in night, "fixed finding" in night) == (True, False, False)
+    assert (night.code in {1, 3}, "no regression" in night, "(failed)" in night) == (True, False, True)
     team.github.faults.remove(outage)
     assert "Any branch or tag can deploy to production" in nights.run_night(team, 1)
     environment.refs = ["main"]
@@ -100,7 +100,8 @@ def accept_and_enforce(team):
     assert not [each for each in statements if not any(re.fullmatch(true, each) for true in STATEMENTS)]
     team.clone.edit({"auditor.yaml": re.sub(r"fail_for: .*", "fail_for: problems", team.clone.read("auditor.yaml"))})
     assert steps.merge(team, team.clone, "ci: enforce the audit (TW-504)").code == 0
-    assert ANSWER in nights.run_night(team, 0)
+    assert set(nights.run_night(team, 0).people.values()) == {"!"}
+    assert nights.read_answer(team) == ANSWER
 
 
 def check_pull_requests(team):

@@ -77,7 +77,8 @@ def accept_and_enforce(team):
 
     team.clone.edit({"auditor.yaml": re.sub(r"fail_for: .*", "fail_for: problems", team.clone.read("auditor.yaml"))})
     steps.merge(team, team.clone, "TW-507 Enforce the audit")
-    assert "needs 2 people, except for the accepted bypass of organization owners." in nights.run_night(team, 0)
+    assert set(nights.run_night(team, 0).people.values()) == {"!"}
+    assert nights.read_answer(team).endswith("needs 2 people, except for the accepted bypass of organization owners")
 
 
 @pytest.mark.slow

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests import real
+from tests.helpers import screen
 from tests.helpers.composite import Action, environment
 from tests.helpers.repositories import git
 from tests.reports import compared, schema
@@ -135,7 +136,7 @@ def test_a_push_is_compared_with_the_default_branch(act):
 def test_a_nightly_audit_says_everything(act):
     """Not only what is different: in the log, the summary and the page; another command is refused."""
     ended = act("main", base="", command="audit")
-    assert "Safe releases  ? signatures  ✓ digests" in ended.log, ended.log
+    assert [marks[1:3] for marks in screen.read_marks(ended.log).values()] == ["?✓"], ended.log
     assert ended.summary
     assert Path(ended.outputs["report"]).stat().st_size > 10_000
     ended = act("bad", base="", command="report")
