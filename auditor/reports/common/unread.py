@@ -16,7 +16,7 @@ from auditor.reports.common.readiness import COLUMNS, readiness_of
 from auditor.reports.common.readiness.counts import list_services
 from auditor.reports.common.readiness.left_out import describe_left_out
 from auditor.reports.common.words import one_line, sentences
-from auditor.words import capitalize, inflect, plural, shorten_list
+from auditor.words import inflect, plural, shorten_list
 
 FAILED = "failed"
 """`NotRead.how` of a configured source that did not answer."""
@@ -86,7 +86,7 @@ def _list_sources(report: Report) -> Iterator[NotRead]:
         needs_token = bool(list_login_commands(instruction))
         how = "set GITHUB_TOKEN" if needs_token else "see auditor.yaml"
         yield NotRead(what="GitHub settings", how=how, instruction=instruction, marks=[people], needs_token=needs_token)
-    elif commands := _find_owner_commands(report):
+    elif not report.saved_as and (commands := _find_owner_commands(report)):  # another token does not help a job
         # Only the commands for an owner of the organization refresh the token.
         role = "an owner" if REFRESH in commands else "an administrator"
         instruction = f"Ask {role} to run {commands}."
@@ -112,9 +112,10 @@ def _list_sources(report: Report) -> Iterator[NotRead]:
             options=["--context", "NAME"] if may_have_cluster else [],
         )
     asked = {each.id: each for each in report.questions if each.state == "open"}
+    count = sum(row.is_only_running for row in rows)
     others = {
         join_id(ORGANIZATION, "source/gocdnext"): "the gocdnext server",
-        UNREAD_CODE: f"the code of {plural(sum(row.is_only_running for row in rows), 'service')}",
+        UNREAD_CODE: f"the code of {plural(count, 'service') if count else 'some images'}",
     }
     for identity, what in others.items():
         if (question := asked.get(identity)) and has_repository:
@@ -139,7 +140,7 @@ def _list_left_out(report: Report) -> Iterator[NotRead]:
     if left_out := describe_left_out(report.scope):
         names = [one_line(name) for name in report.scope.running.other_stages] if report.scope.running else []
         what = f"{inflect(len(names), 'namespace')} {shorten_list(names, _MOST_NAMES)}" if names else "some images"
-        yield NotRead(what=what, how="left out", instruction=f"{capitalize(left_out)}.")
+        yield NotRead(what=what, how="left out", instruction=f"Left out: {left_out}.")
     for entry in report.unsupported:
         how = "limited support" if entry.product in PARTLY_READ else "not supported"
         how = "add `github_actions` to `sources`" if entry.product == _WORKFLOWS else how

@@ -110,5 +110,6 @@ def test_a_binding_is_one_problem(run, problems, company):
     company.others += grant("applications")
     (problem,) = problems(PEOPLE)
     assert (problem["number"], problem["controls"]) == (1, ["credentials.no_direct_access", PEOPLE])
+    assert "the code of some images" in run("audit")
     assert "allows the group to edit Application" in run("explain", "1")
     assert "Delete each binding that allows a member of the group `developers`" in run("explain", "pay")
