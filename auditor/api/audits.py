@@ -80,10 +80,7 @@ def audit(
         report = replace(report, imported=imported)  # the saved run contains only the results of the audit
         on_report(report)
         if keeper:
-            # The regressions decide the numbers of the problems.
-            keeper.keep(
-                replace(evaluated, regressions=report.regressions), evidence, project.configuration.root, report_files
-            )
+            keeper.keep(evaluated, evidence, project.configuration.root, report_files)
         history.announce()
         publication.publish(report, publish, 0 if exit_zero else report.exit_code, root, run)
         history.finish()

@@ -11,7 +11,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.questions import list_general
 from auditor.analysis.questions.commands import ask_administrator, describe_owner_audit
-from auditor.analysis.questions.identities import shorten_id
 from auditor.api.rendering import render
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.gap import Gap
@@ -98,7 +97,7 @@ def test_one_cause_is_shown_once(name):
 
 def test_an_open_question_is_the_next_step_of_a_saved_audit_without_findings():
     report = replace(unknown(), saved_as=SavedAs(report="r.json"))
-    assert page(report, "terminal").endswith(f"Next: auditor explain --report r.json {shorten_id(ID)}")
+    assert page(report, "terminal").endswith(f"Next: auditor explain --report r.json '{ID}'")
 
 
 @pytest.mark.parametrize("name", ["text", "markdown", "html"])

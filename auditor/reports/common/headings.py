@@ -4,11 +4,12 @@ from collections.abc import Sequence
 
 from auditor.model.comparison import FAILING
 from auditor.model.report import Report
-from auditor.reports.common import changes, regressions, view
+from auditor.reports.common import changes, regressions, services, view
 from auditor.reports.common.answer import totals
 from auditor.reports.common.problems import Problem, count_problems
 from auditor.reports.common.readiness import readiness_of
 from auditor.reports.common.readiness.counts import list_services
+from auditor.reports.common.unapplied import count_invalid_waivers
 from auditor.reports.common.words import one_line
 from auditor.words import inflect, shorten_list
 
@@ -21,17 +22,19 @@ def describe_services(report: Report) -> str:
         where = f"{inflect(len(clusters), 'cluster')} {shorten_list(clusters, 3)}" if clusters else "this folder"
     if not rows:
         return f"none found in {where}"
-    assumed = sum(bool(row.assumed) for row in rows)
+    guessed = {row.name for row in services.rows(report) if row.result.assumed_jobs}
+    assumed = sum(bool(row.assumed) or row.counted in guessed for row in rows)
     note = f" · {assumed:,} assumed to be production" if assumed else ""
     return f"{sum(row.ready for row in rows):,} of {len(rows):,} ready in {where}{note}"
 
 
 def describe_problems(report: Report, problems: Sequence[Problem], shown: int = 0) -> str:
     """Return `3 of 131 (-v shows all) · 2 accepted · exit code 1`. `shown`: the limit of a short format."""
-    count, numbers = count_problems(problems), totals(report)
+    count, numbers, invalid = count_problems(problems), totals(report), count_invalid_waivers(report)
     total = f"{shown} of {count:,} (-v shows all)" if 0 < shown < count else f"{count:,}" if count else "none"
     others = {
         "accepted": numbers.existing + numbers.waived,
+        inflect(invalid, "invalid waiver"): invalid,
         "postponed": len(problems) - count,
         inflect(numbers.errors, "error"): numbers.errors,
         "imported": sum(len(run.findings) for run in report.imported),

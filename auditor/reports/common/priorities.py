@@ -10,7 +10,7 @@ from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.regressions import select_severe
 from auditor.model import exit_codes
 from auditor.model.control import SEVERITIES
-from auditor.model.report import NotRead, Report, Result
+from auditor.model.report import NotRead, Report, Result, needs_unconfigured_source
 from auditor.reports.common import regressions
 from auditor.reports.common.problem_parts import Group
 from auditor.reports.common.problems import Problem, list_problems
@@ -21,6 +21,7 @@ from auditor.reports.common.words import one_line
 
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
+_LONGEST_ID = 60
 
 
 class Commands(NamedTuple):
@@ -36,6 +37,14 @@ def rank(report: Report, results: Iterable[Result] | None = None) -> list[Proble
     return list_problems(report, (each for each in (report.results if results is None else results) if each.enforced))
 
 
+def select_shown(report: Report, problems: Sequence[Problem]) -> list[Problem]:
+    """Return the problems of a first screen. Regressions come first, but keep their numbers: a new audit knows no
+    regressions, and `auditor waive NUMBER` must mean the same problem there."""
+    new = select_severe(report)
+    enforced = (each for each in problems if each.enforced)
+    return sorted(enforced, key=lambda problem: not any(result.key in new for result in problem.results))[:FIRST]
+
+
 def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[NotRead], commands: Commands) -> str:
     """Return the command to run next. For the audit of a job, it begins with the download of the run."""
     if not report.saved_as:
@@ -46,13 +55,12 @@ def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[NotR
 
 
 def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequence[NotRead], commands: Commands) -> str:
-    first = problems[0] if problems and problems[0].enforced else None
-    # A new audit has no regressions, so it can number the problems differently.
-    name = first.id if first and report.regressions is not None and not report.saved_as else "1"
+    first = next(iter(select_shown(report, problems)), None)
     if first and _is_urgent(report, first):
-        return f"{commands.explain} {name}"
-    if report.saved_as and report.exit_code == exit_codes.UNKNOWN and (question := _find_failing_question(report)):
-        return f"{commands.explain} {shorten_id(question)}"
+        return f"{commands.explain} {first.number}"
+    if report.exit_code == exit_codes.UNKNOWN and (question := _find_failing_question(report)):
+        # The whole ID states what the question is about.
+        return f"{commands.explain} {shlex.quote(question if len(question) <= _LONGEST_ID else shorten_id(question))}"
     if report.no_production is not None:  # the details have the lines that name production
         return _format_details(commands)
     if source := commands.audit and next((each for each in unread if each.options or each.needs_token), None):
@@ -61,7 +69,7 @@ def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequenc
             online.replace("auditor audit", AUDIT) if source.needs_token else f"{online} {shlex.join(source.options)}"
         )
     if first:
-        return f"{commands.explain} {name}"
+        return f"{commands.explain} {first.number}"
     rows = list_services(readiness_of(report))
     lacking = next((row.name for row in rows if not row.ready), "")
     if lacking and report.exit_code in (exit_codes.OK, exit_codes.UNKNOWN):
@@ -83,14 +91,18 @@ def _is_urgent(report: Report, problem: Problem) -> bool:
 
 def _find_failing_question(report: Report) -> str:
     """Return the ID of the question that best explains the exit code 3, "" if there is none."""
-    keys = {result.key for result in regressions.list_failing(report)}
     new = {name for entry in select_severe(report).values() for name in entry.questions}
+    keys = {result.key for result in regressions.list_failing(report)}
+    if report.regressions is None:
+        keys = {result.key for result in report.results if _causes_exit_code_3(report, result)}
+    asked = [each.id for each in list_open(report) if any(report.results[index].key in keys for index in each.results)]
+    return one_line(min(asked, key=lambda name: name not in new, default=""))
 
-    def rank_question(identity: str, results: list[int]) -> tuple[bool, bool]:
-        return not any(report.results[index].key in keys for index in results), identity not in new
 
-    asked = sorted(list_open(report), key=lambda question: rank_question(question.id, question.results))
-    return one_line(asked[0].id) if asked else ""
+def _causes_exit_code_3(report: Report, result: Result) -> bool:
+    is_open = result.status == "unknown" and result.enforced and result.control not in report.allow_unknown
+    is_severe = SEVERITIES.index(report.controls[result.control].severity) >= SEVERITIES.index(report.fail_on)
+    return is_open and is_severe and not needs_unconfigured_source(result, report.gaps)
 
 
 def _format_details(commands: Commands) -> str:

@@ -25,7 +25,6 @@ from msgspec.structs import replace
 from auditor.analysis.joined_findings import join_sides
 from auditor.analysis.plan_limits import is_missing
 from auditor.analysis.postponed import find_omitted_controls
-from auditor.analysis.regressions import select_severe
 from auditor.model.control import SEVERITIES, Key
 from auditor.model.report import ProblemEdit, ProblemLine, Report, Result
 from auditor.reports.common import same_fix, shared
@@ -136,8 +135,6 @@ class _Urgency(Struct, frozen=True, order=True, kw_only=True):
     """The sort criteria of a part that outrank the severity. Lower values are first, so False precedes True."""
 
     is_advice: bool
-    is_tolerated: bool
-    """Whether the run fails only for regressions, and the part has none."""
     group: Group
     needs_access: bool
     """False if people without write access can take its path."""
@@ -166,8 +163,9 @@ class _Order:
         self._weights = weights
         planned_parts = [part for plan in plans for part in plan.parts]
         self._plan_positions = {part.result.key: position for position, part in enumerate(planned_parts)}
-        self._first_steps = {plan.parts[0].result.key for plan in plans}
-        self._regressions = select_severe(report)
+        # The first path of a plan can need an earlier step, which must then stay before it.
+        first_paths = (next((part for part in plan.parts if part.path), plan.parts[0]) for plan in plans)
+        self._first_steps = {part.result.key for part in (*(plan.parts[0] for plan in plans), *first_paths)}
 
     def sort_parts(self, parts: list[Problem]) -> list[Problem]:
         """Return the parts of one problem. Those that cannot be made yet are last."""
@@ -228,7 +226,6 @@ class _Order:
         key = part.result.key
         urgency = _Urgency(
             is_advice=not part.enforced,
-            is_tolerated=not any(result.key in self._regressions for result in part.results),
             group=self._find_group(part),
             needs_access=part.tier != "outsider",
             is_only_a_risk=part.tier != "unreviewed",

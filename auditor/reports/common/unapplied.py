@@ -67,16 +67,19 @@ def _describe_renewal(report: Report) -> str:
     return "run " + ", then ".join(f"`{one_line(each)}`" for each in commands)
 
 
-def describe_invalid_waivers(report: Report) -> list[str]:
-    """Return one sentence with the number of waivers without effect and their states, or nothing."""
-    states = [each.state for each in report.waivers if each.state in _INVALID_WAIVERS]
-    text = f"{TITLE}: {plural(len(states), 'waiver')} ({', '.join(sorted(set(states)))}). For details, add -v."
-    return [text] if states else []
+def count_invalid_waivers(report: Report) -> int:
+    """Return the number of waivers without effect."""
+    return sum(each.state in _INVALID_WAIVERS for each in report.waivers)
+
+
+def list_unapplied(report: Report) -> list[ConfirmationLine]:
+    """Return the confirmations without effect."""
+    return [each for each in report.confirmations if each.state in _REASONS]
 
 
 def list_unreported(report: Report) -> list[ConfirmationLine]:
     """Return the confirmations without effect that no finding reports."""
-    unapplied = [each for each in report.confirmations if each.state in _REASONS]
+    unapplied = list_unapplied(report)
     reported = {each.subject for each in report.results if each.status == "fail"} if unapplied else set()
     return [each for each in unapplied if CONFIRMATIONS + each.question not in reported]
 

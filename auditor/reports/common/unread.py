@@ -64,7 +64,7 @@ def _list_failed(report: Report) -> Iterator[NotRead]:
 
 def _name_server(report: Report, gap: Gap) -> str:
     source = report.sources.get(gap.source)
-    return _SERVERS.get(source.collector if source else "", "a source")
+    return _SERVERS.get(source.collector if source else "", "a server")
 
 
 def _list_sources(report: Report) -> Iterator[NotRead]:

@@ -11,7 +11,7 @@ from auditor.model.ids import rsplit_id
 from auditor.model.report import Report, Result, lacks_gate_settings
 from auditor.reports.common import services, view
 from auditor.reports.common.assumptions import remove_events
-from auditor.reports.common.shared import WHOLE_CONTROL, unknown_reasons
+from auditor.reports.common.shared import unknown_reasons
 from auditor.reports.common.words import one_line, sentences
 from auditor.words import inflect, plural, shorten_list
 
@@ -40,25 +40,6 @@ def name_approval(report: Report, results: Iterable[Result]) -> str:
     """Return what these jobs need: `a review` if all have the process `reviewed`, otherwise `an approval`."""
     processes = {get_process(report.scope, name) for name in {result.container for result in results}}
     return "a review" if processes == {"reviewed"} else "an approval"
-
-
-def deployments(report: Report) -> list[Result]:
-    """Return one result for each production job, which states whether it needs an approval."""
-    results = (result for result in report.results if result.control == _CONTROL and result.status != "not_applicable")
-    return list({result.subject: result for result in results if result.subject != WHOLE_CONTROL}.values())
-
-
-def has_unknown_target(report: Report, job: Result) -> bool:
-    """Return whether it is unknown if a job changes production."""
-    kinds = (report.gaps[reason.gap].kind for reason in job.reasons if reason.gap is not None)
-    return any(kind.startswith("job.touches") for kind in kinds)
-
-
-def questions(report: Report) -> list[str]:
-    """Return the IDs of the jobs that may change production, and that a declaration in auditor.yaml settles."""
-    # Only the hint distinguishes these gaps from those that no declaration settles.
-    paths = {gap.path for gap in report.gaps if "`excluded_jobs`" in gap.hint}
-    return [job.subject for job in deployments(report) if job.subject in paths and has_unknown_target(report, job)]
 
 
 def needs_settings(report: Report) -> bool:

@@ -55,19 +55,21 @@ class Problems(NamedTuple):
 
 
 def arrange(report: Report) -> Problems:
-    """Return the problems in their order. The visible ones extend to the last that is critical or a step of a plan,
-    within the rows of a table. The others are loaded on demand.
+    """Return the problems in their order, after regressions. The visible ones extend to the last that is critical or
+    a step of a plan, within the rows of a table. The others are loaded on demand.
     They include those that repeat a finding in many repositories, because the view of a service needs its own."""
     problems = list_due_problems(report)
     outlines = outline.outline(report, problems)
     listed = [each.problem for each in outlines]
     distinct = {each.number for each in listed}
+    first = {each.number for each in priorities.select_shown(report, listed)}
+    listed.sort(key=lambda problem: problem.number not in first)
     entries = [problem for problem in listed[: pages.ROWS] if problem.enforced]
     needed = (n for n, each in enumerate(entries, 1) if n <= MOST_FIXES or each.effect or each.severity == "critical")
     visible = max(needed, default=0)
     return Problems(
         shown=listed[:visible],
-        first={problem.number for problem in entries[: priorities.FIRST]},
+        first=first,
         more=[*listed[visible:], *(each for each in problems if each.number not in distinct)],
         repeats={each.problem.number: _describe_repeats(report, each) for each in outlines},
         total=count_problems(problems),

@@ -17,7 +17,7 @@ from auditor.reports.common import (
 )
 from auditor.reports.common.answer import answer, totals
 from auditor.reports.common.baseline import list_notices
-from auditor.reports.common.priorities import FIRST, Commands, find_next
+from auditor.reports.common.priorities import FIRST, Commands, find_next, select_shown
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.words import format_time
 from auditor.reports.markdown import readiness
@@ -45,7 +45,7 @@ _MOST_UNREAD = 5
 def head(report: Report, problems: list[Problem]) -> tuple[str, Shown]:
     """Return at most `MOST_LINES` lines, and the texts that the details need not repeat."""
     found, rows = answer(report), services.rows(report)
-    entries = [problem for problem in problems[:FIRST] if problem.enforced]
+    entries = select_shown(report, problems)
     scope = f"{prose(view.audited_name(report))}, {prose(format_time(report.as_of))}"
     opening = [
         [f"## auditor: {SIGNS[found.status or 'not_applicable']} {prose(found.headline)}"],
@@ -65,7 +65,7 @@ def head(report: Report, problems: list[Problem]) -> tuple[str, Shown]:
     title = f"### Problems: {headings.describe_problems(report, list_problems(report))}"
     closing = _closing(report, problems)
     for drawn, detailed in product((picture, []), range(FIRST, -1, -1)):
-        items = [line for entry in entries for line in _item(report, entry, entry.number <= detailed)]
+        items = [line for n, each in enumerate(entries, 1) for line in _item(report, each, n, n <= detailed)]
         lines = paragraphs([*opening, drawn, with_breaks([_name_people(rows)]), [title, *items], closing])
         if len(lines) <= MOST_LINES:
             break
@@ -110,8 +110,9 @@ def _name_people(rows: list[services.Row]) -> str:
     return " ".join(texts)
 
 
-def _item(report: Report, entry: Problem, detailed: bool) -> list[str]:
+def _item(report: Report, entry: Problem, position: int, detailed: bool) -> list[str]:
     """Return an entry with its location and its fix. Only a detailed one has the text to paste."""
     where = linked_location(report, entry.finding.at, entry.finding.object_id) + and_more(len(entry.other_places))
     fix, example = fix_lines(f"{entry.fix} {entry.effect}", entry.example if detailed else "")
-    return list_item(entry.number, [f"**{prose(entry.message)}** ({entry.severity})", where, fix], example)
+    name = "" if entry.number == position else f"Problem {entry.number}: "  # Markdown numbers a list itself
+    return list_item(position, [f"**{name}{prose(entry.message)}** ({entry.severity})", where, fix], example)

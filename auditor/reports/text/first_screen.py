@@ -27,7 +27,7 @@ _CUT = " ..."
 def lines(report: Report, width: int, commands: Commands) -> list[Line]:
     """Return the screen. It has at most `ROWS` rows, unless the terminal is narrow or the next command is long."""
     problems, unread = list_problems(report), list_unread(report)
-    shown = [each for each in problems[:FIRST] if each.enforced]
+    shown = priorities.select_shown(report, problems)
     screen = [
         labeled("Services", elide(headings.describe_services(report), width - len("Services: "))),
         *service_table.lines(report, width),
@@ -47,7 +47,8 @@ def closing(report: Report, width: int, commands: Commands) -> Iterator[Line]:
     yield labeled(_NOT_READ, "" if unread else "nothing")
     for entry in unread:
         yield Line(Text.assemble("- ", (describe(entry), "bold"), f". {entry.instruction}".rstrip()), 2, 2, True)
-    yield from command("Next", priorities.find_next(report, list_problems(report), unread, commands), width)
+    step = priorities.find_next(report, list_problems(report), unread, commands)
+    yield from command("Next", "auditor doctor" if step.endswith(" -v") else step, width)  # these are the details
 
 
 def numbered(problem: Problem, message: str, width: int) -> list[Line]:

@@ -18,11 +18,10 @@ def list_warnings(report: Report) -> Iterator[str]:
     """Yield each warning as sentences."""
     mistakes = (each for each in question_list.list_entries(report) if each.is_setup)
     yield from shorten_lines([_describe_mistake(each) for each in mistakes], _MOST)
-    yield from unapplied.describe_invalid_waivers(report)
     failed = (each for each in unread.list_unread(report) if each.how == unread.FAILED)
     yield from shorten_lines([f"Could not read {each.what}. {each.instruction}" for each in failed], _MOST)
     yield from shorten_lines(_list_errors(report), _MOST)
-    yield from shorten_lines(unapplied.describe_unreported(report), _MOST)
+    yield from shorten_lines(list(map(unapplied.describe, unapplied.list_unapplied(report))), _MOST)
     yield from (text for text in list_notices(report) if text not in report.notices)  # those change no result today
     if report.regressions is not None or regressions.lacks_store(report):
         yield f"Exit code {report.exit_code}: {view.explain_exit_code(report)}."

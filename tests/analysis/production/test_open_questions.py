@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from auditor.reports.common import unverified
 from tests import auditing
 from tests.analysis.production.neighbors import WORKLOAD
+from tests.helpers import production_jobs
 from tests.helpers.workflows import MAIN, job, statuses, step, write
 
 UNREAD = {"uses": "other/shared/.github/workflows/go.yml@v1", "secrets": {"KEY": "${{ secrets.OTHER_KEY }}"}}
@@ -70,7 +70,7 @@ def test_a_dispatch_beside_the_dispatch_for_production_is_one_question(tmp_path,
     found = results(tmp_path)
     assert found["duties.production_gated", "other.yml/go"] == "unknown"
     assert (("rollouts.watched", "other.yml/go") in found) != has_production
-    assert len(unverified.questions(auditing.audit(tmp_path))) == has_production
+    assert len(production_jobs.list_doubtful(auditing.audit(tmp_path))) == has_production
 
 
 def test_a_job_with_several_triggers_has_one_question_that_its_answers_settle(tmp_path):
@@ -83,7 +83,7 @@ def test_a_job_with_several_triggers_has_one_question_that_its_answers_settle(tm
     assert len(triggers) == 2
     for key in ("jobs", "excluded_jobs"):
         (tmp_path / "auditor.yaml").write_text(f"scope: {{production: {{{key}: [{', '.join(triggers)}]}}}}")
-        assert unverified.questions(auditing.audit(tmp_path)) == []
+        assert production_jobs.list_doubtful(auditing.audit(tmp_path)) == []
 
 
 @pytest.mark.parametrize(

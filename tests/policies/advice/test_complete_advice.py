@@ -7,11 +7,12 @@ import yaml
 
 from auditor.config import answers
 from auditor.model.report import Report
-from auditor.reports.common import priorities, unverified, view
+from auditor.reports.common import priorities, view
 from auditor.reports.common.problems import Problem
 from tests import auditing
 from tests.collect.resolve.services.cases import ON_TAG, guarded
 from tests.collect.resolve.services.organization import PAY, collect, workflow
+from tests.helpers import production_jobs
 from tests.helpers.workflows import MAIN, job, step, write
 
 GATED, KEYS = "duties.production_gated", "credentials.workload_identity"
@@ -78,7 +79,7 @@ def test_answers_do_not_repeat_scope(tmp_path, text):
     write(tmp_path, {"ship": SHIP, "odd": job(step("zork sync", "ZORK_TOKEN"))})
     (tmp_path / "auditor.yaml").write_text(text)
     report = auditing.audit(tmp_path)
-    assert unverified.questions(report)
+    assert production_jobs.list_doubtful(report)
     printed = str([gap.hint for gap in report.gaps])
     assert ("scope: {" not in printed) == ("under `scope`" in printed) == text.startswith("scope")
 

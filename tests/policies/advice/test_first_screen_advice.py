@@ -6,7 +6,7 @@ from auditor.reports.common.priorities import rank
 from tests import auditing
 from tests.helpers.workflows import job, step, write
 from tests.policies.advice.reading import FLY, advice
-from tests.reports.text.screens import warnings
+from tests.reports.text.screens import screen
 
 SIGNED = "signatures.release_signs_digest"
 
@@ -32,12 +32,12 @@ def test_the_first_sentence_does_not_refer_to_hidden_steps(kamal):
     assert advice(kamal, SIGNED).startswith("Sign the digest of each image. ")
 
 
-def test_a_warning_names_an_invalid_waiver(kamal):
-    assert warnings(auditing.audit(kamal)) == ""
+def test_the_screen_counts_an_invalid_waiver(kamal):
+    assert "invalid" not in screen(auditing.audit(kamal))
     (kamal / "auditor.yaml").write_text(
         "waivers: [{control: digests.deploy_by_digest, subjects: ['*ship'], reason: Immutable, expires: 2027-02-01}]"
     )
-    assert "Not applied: 1 waiver (incomplete)" in warnings(auditing.audit(kamal))
+    assert "· 1 invalid waiver ·" in screen(auditing.audit(kamal))
 
 
 def test_a_moved_secret_needs_the_environment_in_the_job(tmp_path):

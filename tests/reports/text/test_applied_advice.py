@@ -12,6 +12,7 @@ from auditor.reports import junit
 from auditor.reports.common import no_production, priorities, unverified
 from auditor.reports.common.answer import answer
 from tests import auditing
+from tests.helpers import production_jobs
 from tests.helpers.workflows import MAIN, job, step, write
 from tests.reports.text.screens import screen
 
@@ -39,8 +40,8 @@ def test_the_answer_names_the_list_of_an_existing_scope(tmp_path, choice):
 
     report = auditing.audit(tmp_path)
 
-    assert not unverified.questions(report)
-    assert len(unverified.deployments(report)) == 2 - choice
+    assert not production_jobs.list_doubtful(report)
+    assert len(production_jobs.list_deploying(report)) == 2 - choice
 
 
 def configure_kamal(root: Path, image: str) -> None:

@@ -5,6 +5,7 @@ import re
 import pytest
 
 from auditor.cli import run
+from auditor.model.regressions import Regression, Regressions
 from auditor.policy.verdict import prerequisites
 from auditor.reports import html, json, markdown, text
 from auditor.reports.common.problems import list_problems
@@ -89,6 +90,17 @@ def test_all_formats_have_the_same_numbers_and_sentences(tmp_path, capfd):
     for document in (text.render(report), markdown.render(report), page):
         assert "Problems: 5 · exit code 1" in document
         assert "Services: 0 of 1 ready in my-org" in document
+
+
+def test_a_regression_is_shown_first_and_keeps_its_number():
+    report = five_groups()
+    minor = next(each for each in report.results if each.control == "b.minor")
+    new = Regression(control=minor.control, aspect=minor.aspect, subject=minor.subject, since="2026-11-24")
+    report = minimal.changed(report, fail_on="low", regressions=Regressions(start=None, run="complete", results=[new]))
+    assert list_controls(report) == list_controls(five_groups())
+    assert re.findall(r"(?m)^(\d)\. ", screen(report)) == ["4", "1", "2"]
+    assert part(screen(report), "Next") == "auditor explain 4"
+    assert "\n1. **Problem 4: Wrong b.minor.**" in markdown.render(report)
 
 
 def test_a_guess_begins_with_its_condition_after_the_certain_problems(tmp_path):
