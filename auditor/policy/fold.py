@@ -37,7 +37,7 @@ EVERYWHERE = "*"
 ALL_REPOSITORIES = "**"
 OPTIONAL_KEYS = frozenset(
     {"absent", "risk", "fix", "example", "needs", "edit", "items", "amount", "values", "settings", "safeguard"}
-    | {"related", "fix_at"}
+    | {"related", "fix_at", "missing"}
 )
 FAILURE_KEYS = frozenset({"subject", "message", "at"}) | OPTIONAL_KEYS
 """Keys of the failures that a policy returns."""
@@ -76,6 +76,8 @@ class Failure(Struct, frozen=True):
     """The settings on GitHub that the fix changes."""
     safeguard: bool | UnsetType = UNSET
     """Whether the prerequisite still protects the service. Missing if `safeguard` of the control applies."""
+    missing: bool = False
+    """Whether a safeguard is absent altogether, as opposed to a wrong line or setting."""
     related: At | None = None
     """A second location, which the message of the finding names."""
     fix_at: At | None = None

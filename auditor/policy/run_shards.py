@@ -134,8 +134,8 @@ def _failure(item: Any) -> Failure:
     texts = [item["message"], *absent, *(item.get(name, "") for name in ("risk", "fix", "example", "edit"))]
     if not all(isinstance(text, str) for text in texts) or set(item) - FAILURE_KEYS:
         raise TypeError(
-            "allowed keys, all strings except at, related, fix_at, absent, items, amount, values, settings and safeguard: "
-            + ", ".join(sorted(FAILURE_KEYS))
+            "allowed keys, all strings except at, related, fix_at, absent, items, amount, values, settings, safeguard "
+            f"and missing: {', '.join(sorted(FAILURE_KEYS))}"
         )
     if item.get("needs", "") not in ("", *OFFERED_BY):
         raise TypeError(f"allowed values of needs: {', '.join(OFFERED_BY)}")
@@ -146,8 +146,9 @@ def _failure(item: Any) -> Failure:
         raise TypeError("amount must be a number")
     if not isinstance(values := item.get("values", []), list):
         raise TypeError("values must be an array")
-    if not isinstance(item.get("safeguard", False), bool):
-        raise TypeError("safeguard must be true or false")
+    for name in ("safeguard", "missing"):
+        if not isinstance(item.get(name, False), bool):
+            raise TypeError(f"{name} must be true or false")
     return Failure(
         subject=_subject_id(item["subject"]),
         message=item["message"],
@@ -163,6 +164,7 @@ def _failure(item: Any) -> Failure:
         values=tuple(map(str, values)),
         settings=_parse_settings(item["settings"]) if "settings" in item else (),
         safeguard=item.get("safeguard", msgspec.UNSET),
+        missing=item.get("missing", False),
         related=msgspec.convert(item.get("related"), At | None),
         fix_at=msgspec.convert(item.get("fix_at"), At | None),
     )

@@ -393,6 +393,11 @@ _promoting contains publication.id if {
 	publication.publish.by == "promotion"
 }
 
+# No job of the pipeline makes this proof for the published image, whether before or after the publication.
+lacks(publication, proof) := count(jobs) == 0 if {
+	jobs := proving(publication.pipeline, proof, origin(publication), copied(publication))
+}
+
 # The image with its tag.  The tag is empty if a variable contains the whole reference.
 reference(publish) := shown(publish.image) if {
 	publish.tag == ""

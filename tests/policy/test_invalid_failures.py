@@ -31,6 +31,7 @@ def test_a_missing_key_is_named(key):
         ({"msg": "It pushes a tag."}, "allowed keys"),
         ({"amount": "2"}, "amount must be a number"),
         ({"safeguard": "yes"}, "safeguard must be true or false"),
+        ({"missing": 1}, "missing must be true or false"),
     ],
 )
 def test_a_wrong_value_is_named(change, text):

@@ -167,6 +167,7 @@ class _ResultBuilder:
             items=list(failure.items or ()) if has_items else UNSET,
             amount=failure.amount,
             safeguard=failure.safeguard,
+            missing=failure.missing or UNSET,
             fix_at=failure.fix_at if failure.fix_at and failure.fix_at != failure.at else UNSET,
             unaccepted=failure.unaccepted or UNSET,
             settings=list(failure.settings) or UNSET,

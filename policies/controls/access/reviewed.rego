@@ -91,7 +91,7 @@ failures contains {
 
 failures contains {
 	"subject": _all, "message": message, "at": review.at, "absent": ["access_review"],
-	"items": ["no-review"],
+	"items": ["no-review"], "missing": true,
 } if {
 	count(_complete) == 0
 	some review in input.access_review

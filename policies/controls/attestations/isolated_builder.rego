@@ -64,7 +64,9 @@ import future.keywords.not
 
 subjects contains made.id if some made in data.lib.releases.attestations.provenance
 
-failures contains {"subject": made.id, "message": message, "at": maker.at} if {
+failures contains {
+	"subject": made.id, "message": message, "at": maker.at, "missing": true,
+} if {
 	some made in data.lib.releases.attestations.provenance
 	maker := input.job[_maker(made)]
 	not data.lib.ci.is_github(maker)
@@ -89,7 +91,9 @@ failures contains {"subject": made.id, "message": message, "at": remark.at, "fix
 	message := data.lib.reasons.added(hidden, remark.message)
 }
 
-failures contains {"subject": made.id, "message": message, "at": maker.at, "fix": fix} if {
+failures contains {
+	"subject": made.id, "message": message, "at": maker.at, "fix": fix, "missing": true,
+} if {
 	some made in data.lib.releases.attestations.provenance
 	maker := input.job[_maker(made)]
 	data.lib.ci.is_github(maker)

@@ -70,6 +70,7 @@ subjects contains publication.id if some publication in data.lib.releases.final_
 failures contains {
 	"subject": id, "message": message, "at": publish.at, "absent": absent, "fix": fix,
 	"values": ["unproven", data.lib.releases.reference(publish)], "items": items,
+	"missing": data.lib.releases.lacks(publication, object.get(_proofs, what, "scan")),
 } if {
 	some publication in data.lib.releases.final_tags
 	id := publication.id
@@ -88,7 +89,7 @@ failures contains {
 	])
 	doubts := ["unread origins" | data.lib.releases.may_inherit(publication, _proofs[what])]
 	absent := array.concat([field], array.concat(doubts, script.absent))
-	fix := data.lib.starter.sign_or(publication.job, {"fix": _first(what, publication, origin, name)}).fix
+	fix := data.lib.starter.sign_or(publication.job, {"fix": _first(what, publication)}).fix
 	items := data.lib.items.named(
 		sprintf("published-before-%v", [object.get(_proofs, what, "scan")]),
 		[publish.image],
@@ -96,8 +97,8 @@ failures contains {
 }
 
 # The promotion cannot wait for a job that does not exist.
-_first(what, publication, origin, name) := "" if {
-	count(data.lib.releases.proving(publication.pipeline, object.get(_proofs, what, "scan"), origin, name)) > 0
+_first(what, publication) := "" if {
+	not data.lib.releases.lacks(publication, object.get(_proofs, what, "scan"))
 } else := sprintf("Publish the release tag last. First, fix the finding of `%v`. %v", [
 	_controls[what], data.lib.fixes.guide("build"),
 ]) if {

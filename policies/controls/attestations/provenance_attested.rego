@@ -120,7 +120,7 @@ subjects contains image.resource if some image in data.lib.deployed_images.built
 
 failures contains {
 	"subject": image.resource, "message": message, "at": image.at, "fix": image.fix,
-	"items": ["built-by-the-deployment"],
+	"items": ["built-by-the-deployment"], "missing": true,
 } if {
 	some image in data.lib.deployed_images.built_by_tools
 	message := sprintf("%v without attested provenance.", [image.text])
@@ -130,7 +130,7 @@ failures contains {
 	"subject": image.resource, "message": message, "at": image.at,
 	"absent": array.concat(_absent, data.lib.releases.unread(image, "provenance")),
 	"fix": advice.fix, "example": advice.example,
-	"values": data.lib.releases.push_values(image), "items": ["no-provenance"],
+	"values": data.lib.releases.push_values(image), "items": ["no-provenance"], "missing": true,
 } if {
 	some image in _missing
 	advice := data.lib.releases.attestation_fix(image, "provenance")

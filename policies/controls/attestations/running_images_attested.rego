@@ -80,7 +80,9 @@ import future.keywords.not
 
 subjects contains id if some id, _ in data.lib.images.own
 
-failures contains {"subject": id, "message": message, "at": image.at, "absent": _absent, "items": items} if {
+failures contains {
+	"subject": id, "message": message, "at": image.at, "absent": _absent, "items": items, "missing": true,
+} if {
 	some missing in _missing
 	id := missing.id
 	image := input.image[id]

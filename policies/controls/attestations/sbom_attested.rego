@@ -115,7 +115,7 @@ subjects contains image.resource if some image in data.lib.deployed_images.built
 
 failures contains {
 	"subject": image.resource, "message": message, "at": image.at, "fix": image.fix,
-	"items": ["built-by-the-deployment"],
+	"items": ["built-by-the-deployment"], "missing": true,
 } if {
 	some image in data.lib.deployed_images.built_by_tools
 	message := sprintf("%v without an attested SBOM.", [image.text])
@@ -125,7 +125,7 @@ failures contains {
 	"subject": image.resource, "message": message, "at": image.at,
 	"absent": array.concat(_without_content, data.lib.releases.unread(image, "sbom")),
 	"fix": concat("", [advice.fix, _other_format(image, advice)]), "example": advice.example,
-	"values": data.lib.releases.push_values(image), "items": ["no-SBOM"],
+	"values": data.lib.releases.push_values(image), "items": ["no-SBOM"], "missing": true,
 } if {
 	some image in _missing
 	advice := data.lib.releases.attestation_fix(image, "sbom")

@@ -61,7 +61,7 @@ subjects contains id if some id, _ in _files
 
 failures contains {
 	"subject": id, "message": message, "at": ownership.at,
-	"absent": ["repository"], "fix": fix, "example": example,
+	"absent": ["repository"], "fix": fix, "example": example, "missing": true,
 } if {
 	some id, file in _files
 	is_array(file.ownerships)

@@ -83,7 +83,7 @@ _before_production[job.pipeline] contains id if {
 
 failures contains {
 	"subject": id, "message": message, "at": build.at, "absent": absent,
-	"fix": advice.fix, "example": advice.example, "items": items,
+	"fix": advice.fix, "example": advice.example, "items": items, "missing": true,
 } if {
 	some id, job in _building
 	some build in job.builds

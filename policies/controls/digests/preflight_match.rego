@@ -76,7 +76,7 @@ failures contains doubt if some doubt in data.lib.deployed_images.hidden
 failures contains {
 	"subject": id, "message": message, "at": job.at, "absent": _absent(id, job),
 	"fix": advice.fix, "example": advice.example,
-	"values": ["unchecked"], "items": ["digest-check"],
+	"values": ["unchecked"], "items": ["digest-check"], "missing": true,
 } if {
 	some id, job in _by_release
 	checks := _checks(job)
@@ -101,7 +101,7 @@ failures contains {
 
 failures contains {
 	"subject": id, "message": message, "at": job.at, "absent": ["unread origins"],
-	"values": ["new-build"], "items": ["new-build"],
+	"values": ["new-build"], "items": ["new-build"], "missing": true,
 } if {
 	some id, job in data.lib.jobs.deploys_images_to_production
 	not _by_release[id]

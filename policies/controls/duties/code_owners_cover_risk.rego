@@ -115,7 +115,7 @@ subjects contains id if some id, _ in _paths
 
 failures contains {
 	"subject": id, "message": message, "at": ownership.at, "fix": fix, "example": example,
-	"items": ["code-owners"],
+	"items": ["code-owners"], "missing": true,
 } if {
 	some id, path in _paths
 	is_array(path.ownerships)

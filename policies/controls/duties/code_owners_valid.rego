@@ -55,7 +55,7 @@ subjects contains id if some id, _ in data.lib.hosting.repositories
 
 failures contains {
 	"subject": id, "message": message, "at": repository.at, "absent": ["code_owners"],
-	"risk": _missing, "fix": _create, "example": _first_line(id), "items": ["CODEOWNERS"],
+	"risk": _missing, "fix": _create, "example": _first_line(id), "items": ["CODEOWNERS"], "missing": true,
 } if {
 	some id, repository in data.lib.repositories.production
 	not _in_force(id)
@@ -150,7 +150,7 @@ failures contains {
 # GitHub's own check also reports owners without write access.
 failures contains {
 	"subject": id, "message": message, "at": host.at, "absent": ["hosted_code_owners"],
-	"risk": _missing, "fix": _create, "example": _first_line(id), "items": ["CODEOWNERS"],
+	"risk": _missing, "fix": _create, "example": _first_line(id), "items": ["CODEOWNERS"], "missing": true,
 } if {
 	some id, host in data.lib.hosting.repositories
 	not input.hosted_code_owners[concat("/", [id, "CODEOWNERS"])]

@@ -51,7 +51,9 @@ package controls.migrations.contract_documented
 
 subjects contains id if some id, _ in _repositories
 
-failures contains {"subject": id, "message": message, "at": repository.at, "absent": absent} if {
+failures contains {
+	"subject": id, "message": message, "at": repository.at, "absent": absent, "missing": true,
+} if {
 	absent := ["migration_contract"]
 	some id, repository in _repositories
 	whole := [path |

@@ -58,7 +58,7 @@ subjects contains id if some id, _ in data.lib.pipelines.prod
 
 failures contains {
 	"subject": id, "message": message, "at": pipeline.at,
-	"fix": advice.fix, "example": advice.example,
+	"fix": advice.fix, "example": advice.example, "missing": true,
 } if {
 	some id, pipeline in data.lib.pipelines.prod
 	is_array(pipeline.notifications)

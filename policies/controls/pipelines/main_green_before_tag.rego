@@ -348,7 +348,7 @@ _built_images[name] contains build.image if {
 
 _no_check_finding(release) := {
 	"subject": release.pipeline, "message": message, "at": release.at, "absent": _absent_before(release),
-	"fix": fix, "example": example, "fix_at": _fix_at(release), "items": ["check"],
+	"fix": fix, "example": example, "fix_at": _fix_at(release), "items": ["check"], "missing": true,
 } if {
 	message := sprintf(
 		"Pipeline `%v` %v without checking that the main branch pipeline passed for this commit.",

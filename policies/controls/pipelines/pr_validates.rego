@@ -310,7 +310,7 @@ _missing_check_finding(id, pipeline, kind) := {
 	"subject": id, "message": message, "at": pipeline.at,
 	"absent": array.concat(_absent(kind), _unread_check(kind)),
 	"fix": _missing_check_fix(kind, pipeline), "example": _example(id, kind, pipeline),
-	"values": ["missing", kind], "items": [kind],
+	"values": ["missing", kind], "items": [kind], "missing": true,
 } if {
 	message := sprintf("No recognized %v runs in a pull request pipeline.", [_nouns[kind]])
 }

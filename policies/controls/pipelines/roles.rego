@@ -280,7 +280,7 @@ _has_pull_request_workflow(id) if {
 _missing_pipeline_finding(id, repository, name) := {
 	"subject": id, "message": role.message, "at": repository.at,
 	"absent": array.concat(role.absent, ["repository.other_pipelines"]),
-	"fix": advice.fix, "example": advice.example, "items": items,
+	"fix": advice.fix, "example": advice.example, "items": items, "missing": true,
 } if {
 	role := _role(id, name)
 	advice := _advice(id, role)
@@ -291,6 +291,7 @@ _missing_workflow_finding(id, repository) := {
 	"subject": id, "message": message, "at": repository.at, "absent": absent,
 	"fix": "Add a workflow that runs the tests of pull requests.",
 	"example": data.lib.workflow_checks.workflow(id, {"tests"}), "items": ["no-pipeline: pull-request"],
+	"missing": true,
 } if {
 	note := concat("", [" A step whose code was not read may run one." | _has_unread_check(id)])
 	message := sprintf("No workflow runs a recognized test, linter or build for %v.%v", [

@@ -86,7 +86,7 @@ subjects contains publication.pipeline if some publication in data.lib.releases.
 
 failures contains {
 	"subject": publication.pipeline, "message": message, "at": publication.publish.at, "items": items,
-	"fix": _fix(publication),
+	"fix": _fix(publication), "missing": data.lib.releases.lacks(publication, "signature"),
 } if {
 	some publication in data.lib.releases.final_tags
 	publication.publish.by == "build"
@@ -113,6 +113,7 @@ failures contains {
 failures contains {
 	"subject": pipeline, "message": message, "at": publish.at, "absent": absent, "fix": _fix(publication),
 	"values": ["unproven", data.lib.releases.reference(publish)], "items": items,
+	"missing": data.lib.releases.lacks(publication, proof),
 } if {
 	some publication in data.lib.releases.final_tags
 	pipeline := publication.pipeline

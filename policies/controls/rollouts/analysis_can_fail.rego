@@ -85,7 +85,7 @@ subjects contains id if some id, _ in _without
 
 failures contains {
 	"subject": id, "message": message, "at": rollout.at,
-	"fix": advice.fix, "example": advice.example, "items": ["analysis"],
+	"fix": advice.fix, "example": advice.example, "items": ["analysis"], "missing": true,
 } if {
 	some id, rollout in _without
 	data.parameters["rollouts.analysis_can_fail"].required == true

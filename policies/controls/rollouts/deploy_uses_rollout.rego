@@ -82,7 +82,7 @@ failures contains {
 
 failures contains {
 	"subject": deployed.job, "message": message, "at": object.at,
-	"fix": advice.fix, "example": advice.example, "items": items,
+	"fix": advice.fix, "example": advice.example, "items": items, "missing": true,
 } if {
 	some deployed in _deployed
 	some id in _charts(deployed.release)

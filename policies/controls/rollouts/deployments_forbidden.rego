@@ -71,6 +71,7 @@ failures contains {
 	"subject": id, "message": message, "at": refusal.at,
 	"absent": _absent, "fix": _advice(refusal).fix, "example": _advice(refusal).example,
 	"items": _items(refusal),
+	"missing": data.lib.admission.has_no_rule(refusal),
 } if {
 	some id, refusal in input.workload_refusal
 	is_array(refusal.escapes)

@@ -58,7 +58,7 @@ subjects contains id if some id, _ in _deployments
 
 failures contains {
 	"subject": id, "message": message, "at": object.at, "absent": ["rollout"],
-	"fix": advice.fix, "example": advice.example, "items": items,
+	"fix": advice.fix, "example": advice.example, "items": items, "missing": true,
 } if {
 	some id, object in _deployments
 	object.rolled_out == "at_once"

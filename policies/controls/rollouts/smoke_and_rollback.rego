@@ -270,6 +270,7 @@ _no_test_finding(deployment) := {
 	"subject": deployment.job, "message": message, "at": at,
 	"absent": array.concat(_absent_test(job), unread), "fix": advice.fix, "example": advice.example,
 	"values": ["missing", [true | _has_later_rollback(deployment)] != []], "items": ["smoke-test"],
+	"missing": true,
 } if {
 	at := deployment.touch.at
 	job := input.job[deployment.job]

@@ -67,7 +67,7 @@ subjects contains id if some id, _ in _publishing
 
 failures contains {
 	"subject": id, "message": message, "at": pipeline.at, "absent": absent,
-	"fix": advice.fix, "example": advice.example,
+	"fix": advice.fix, "example": advice.example, "missing": true,
 } if {
 	some id, pipeline in _publishing
 	count(_deploying[id]) == 0
@@ -76,7 +76,9 @@ failures contains {
 	message := sprintf("Pipeline `%v` publishes a release%v.", [pipeline.name, _missing_stage(id)])
 }
 
-failures contains {"subject": id, "message": message, "at": pipeline.at, "absent": absent, "fix": _test} if {
+failures contains {
+	"subject": id, "message": message, "at": pipeline.at, "absent": absent, "fix": _test, "missing": true,
+} if {
 	some id, pipeline in _publishing
 	absent := array.concat(_absent, _tested_elsewhere(id))
 	count(_deploying[id]) > 0

@@ -458,7 +458,7 @@ _charts(deployment) := [input.chart[id] |
 _no_wait_finding(deployment) := {
 	"subject": deployment.job, "message": message, "at": at,
 	"absent": _absent_wait(input.job[deployment.job]), "fix": advice.fix, "example": advice.example,
-	"items": _items(deployment, _rollout_names(deployment)),
+	"items": _items(deployment, _rollout_names(deployment)), "missing": true,
 } if {
 	at := deployment.touch.at
 	advice := _advice(deployment)

@@ -115,7 +115,7 @@ subjects contains image.resource if some image in data.lib.deployed_images.built
 
 failures contains {
 	"subject": image.resource, "message": message, "at": image.at, "fix": image.fix,
-	"items": ["built-by-the-deployment"],
+	"items": ["built-by-the-deployment"], "missing": true,
 } if {
 	some image in data.lib.deployed_images.built_by_tools
 	message := sprintf("%v without a signature.", [image.text])
@@ -125,7 +125,7 @@ failures contains {
 	"subject": image.resource, "message": message, "at": image.at,
 	"absent": array.concat(_absent, data.lib.releases.unread(image, "signature")),
 	"fix": advice.fix, "example": advice.example,
-	"values": data.lib.releases.push_values(image), "items": ["no-signature"],
+	"values": data.lib.releases.push_values(image), "items": ["no-signature"], "missing": true,
 } if {
 	some image in data.lib.releases.images
 	count(_signers(image.pipeline, image.origin, image.image)) == 0

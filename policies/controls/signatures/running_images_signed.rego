@@ -61,6 +61,7 @@ subjects contains id if some id, _ in data.lib.images.own
 
 failures contains {
 	"subject": id, "message": message, "at": image.at, "absent": _absent, "fix": fix, "items": ["signature"],
+	"missing": true,
 } if {
 	some id, image in _unsigned
 	not _attached[id]
