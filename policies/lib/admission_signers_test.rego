@@ -85,8 +85,9 @@ test_no_policy_lets_a_repository_sign_the_images_of_another if {
 
 test_an_existing_policy_for_several_signers_can_be_corrected if {
 	[a, b] := [_proof({"subject": sprintf("%v/.github/workflows/r.yml@v*", [name])}) | some name in ["a", "b"]]
-	advice := _advice({"release_proofs": [a, b], "near_misses": [{}]}, {})
-	startswith(advice.fix, "Correct the existing policy, or replace it.")
+	miss := {"rule": "c/ClusterPolicy/p#r", "at": {"pointer": "/spec/rules/0/exclude/any/0"}}
+	advice := _advice({"release_proofs": [a, b], "near_misses": [miss]}, {})
+	startswith(advice.fix, "Remove the entry of `exclude` in ClusterPolicy `p`, so that namespace")
 }
 
 test_repositories_with_one_signer_share_a_policy if {

@@ -6,7 +6,7 @@ package lib.deployment_fixes
 # A Canary if the team has Flagger, and otherwise the starter's Rollouts.
 add(owner, name) := advice if {
 	advice := canary(owner, name)
-} else := data.lib.starter.roll_out
+} else := data.lib.starter.roll_out("Add a Rollout that takes over the Pods of the Deployment.")
 
 # Undefined unless the team has Flagger.
 canary(owner, name) := {

@@ -23,5 +23,5 @@ test_each_tool_keeps_the_service_with_its_own_annotation if {
 }
 
 test_a_team_without_flagger_gets_the_starter if {
-	every owner in [_chart, _manifest] { _add(owner, {"synced_by": "Flux"}) == data.lib.starter.roll_out }
+	every owner in [_chart, _manifest] { endswith(_add(owner, {"synced_by": "Flux"}).fix, "--starter 2`.") }
 }

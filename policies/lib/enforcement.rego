@@ -21,7 +21,7 @@ _release_first := "Release first: this policy enforces, so running Pods with old
 next_step(coverage) := _for_warning_rules([coverage], rules) if {
 	rules := _warning_rules(coverage)
 	count(rules) > 0
-} else := data.lib.starter.sign if {
+} else := _sign_first if {
 	coverage.released_images
 	not _is_passed(coverage, {"signature"})
 }
@@ -40,13 +40,15 @@ _for_warning_rules(coverages, rules) := {"fix": _dry_run, "example": ""} if {
 } else := {"fix": _dry_run, "example": ""} if {
 	some rule in rules
 	input.admission_policy[rule.policy].engine != "kyverno"
-} else := data.lib.starter.enforce if {
+} else := data.lib.starter.enforce("Set the action of the policy to `Enforce` or `Deny`.") if {
 	every each in coverages { _is_passed_if_released(each, _demands(rules)) }
-} else := data.lib.starter.sign
+} else := _sign_first
+
+_sign_first := data.lib.starter.sign("Sign and attest the images, and then enforce a policy.")
 
 # The starter needs a pipeline in the audit, and Kyverno.
 _dry_run := concat(" ", [
-	"The policy only warns. Enforce it, and set its failure policy to `Fail`, when all running images pass it.",
+	"Enforce the policy, and set its failure policy to `Fail`, when all running images pass it.",
 	"This command then prints no warning:",
 	"`kubectl get pods -n NAMESPACE --field-selector status.phase=Running -o json |",
 	"kubectl replace --dry-run=server -f -`.",

@@ -40,13 +40,17 @@ _fail_closed(doc) := found if found := data.controls.signatures.fail_closed.fail
 
 _fixes(failures) := {{"fix": each.fix, "example": each.example} | some each in failures}
 
+_sign := data.lib.starter.sign("Sign and attest the images, and then enforce a policy.")
+
+_enforce := data.lib.starter.enforce("Set the action of the policy to `Enforce` or `Deny`.")
+
 test_a_team_that_signs_nothing_gets_the_starter if {
 	doc := _document(_released([]), "r/*")
-	_fixes(_signatures(doc) | _attestations(doc)) == {data.lib.starter.sign}
+	_fixes(_signatures(doc) | _attestations(doc)) == {_sign}
 }
 
 test_a_warning_policy_enforces_only_after_the_release_passes_it if {
-	every proofs, step in {["signature"]: data.lib.starter.sign, _all: data.lib.starter.enforce} {
+	every proofs, step in {["signature"]: _sign, _all: _enforce} {
 		doc := _document(object.union(_warned, _released(proofs)), "r/a*")
 		_fixes(((_signatures(doc) | _attestations(doc)) | _fail_closed(doc))) == {step}
 	}
@@ -55,7 +59,7 @@ test_a_warning_policy_enforces_only_after_the_release_passes_it if {
 test_a_pattern_without_pipelines_does_not_delay_the_others if {
 	doc := _document(object.union(_warned, _released(_all)), "r/*")
 	other := {"admission_coverage": {"c/other": object.union(_coverage, _warned)}}
-	_fixes(_fail_closed(object.union(doc, other))) == {data.lib.starter.enforce}
+	_fixes(_fail_closed(object.union(doc, other))) == {_enforce}
 }
 
 test_without_pipelines_a_dry_run_decides if {

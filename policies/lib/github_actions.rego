@@ -39,9 +39,7 @@ _approval_gate(id, job) := {
 	is_string(job.environment)
 } else := {
 	"fix": concat("", [
-		sprintf("%v environment `%v` with required reviewers and %v to job `%v`", [
-			split_job.start, written_environment(job), _allowed(id, job).rule, key,
-		]),
+		sprintf("%v %v", [split_job.start, _new_gate(job, key, _allowed(id, job).rule)]),
 		{true: ". ", false: ", and move its secrets there. "}[_move_secrets(id, job) == ""],
 		split_job.fix, _protect(id, job, environment), _change_subject(id, job, environment),
 		_move_secrets(id, job), _restrict_runner(job), _declare(environment), skip.fix,
@@ -59,6 +57,15 @@ _approval_gate(id, job) := {
 	split_job := _split(job)
 }
 
+# If an expression selects the environment, only the example shows it.
+_new_gate(job, key, rule) := text if {
+	name := new_environment(job)
+	written_environment(job) == name
+	text := sprintf("environment `%v` with required reviewers and %v to job `%v`", [name, rule, key])
+} else := sprintf("one environment per target to job `%v`, with required reviewers and %v for production", [
+	key, rule,
+])
+
 # The values of a matrix become the names of the environments.
 _production_name(job) := "NAME" if {
 	job.target_key
@@ -72,10 +79,7 @@ _split(job) := {
 } if {
 	written_environment(job) == new_environment(job)
 	_deploys_elsewhere(job)
-} else := {
-	"start": "Declare input `github-environment`, pass it from each caller, then add",
-	"fix": "", "comment": "",
-} if {
+} else := {"start": "Add", "fix": "Declare input `github-environment` for its name. ", "comment": ""} if {
 	_needs_input(job)
 } else := {"start": "Add", "fix": "", "comment": ""}
 

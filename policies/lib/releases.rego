@@ -422,6 +422,8 @@ _quoted(name) := "an image" if {
 	name == "IMAGE"
 } else := sprintf("an image with the tag `%v`", [trim_prefix(name, "IMAGE:")]) if {
 	startswith(name, "IMAGE:")
+} else := sprintf("the image in `%v`", [name]) if {
+	regex.match(`^\$\{\{[^}]*\}\}(:[^/]*)?$`, name)
 } else := sprintf("`%v`", [name])
 
 # The name of an image for messages.  `${image}` stands for a name that the files do not contain.

@@ -51,3 +51,7 @@ test_a_tag_may_inherit_the_proofs_of_an_unread_workflow_that_gets_the_image if {
 	data.lib.releases.may_inherit(publication, "sbom") with input as {"job": {"o/r#build/image": job}}
 	not data.lib.releases.may_inherit(publication, "signature") with input as {"job": {"o/r#build/image": job}}
 }
+
+test_an_expression_is_not_the_name_of_an_image if {
+	data.lib.releases.describe_name("${{ env.IMAGE }}") == "the image in `${{ env.IMAGE }}`"
+}

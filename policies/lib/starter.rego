@@ -6,18 +6,27 @@ import future.keywords.not
 # two jobs, or a pipeline and a cluster, names a step of `auditor init --starter` instead.  `explain --edits`
 # groups fixes by this command.
 
-sign := _step("To sign and attest each image, and to deploy it by digest, run `auditor init --starter 1`.")
+# Each function takes one sentence with the edit, which is all that a short report shows.
 
-roll_out := _step("To release in steps, with an analysis of each step, run `auditor init --starter 2`.")
+sign(edit) := _step(edit, "To sign and attest each image, and to deploy it by digest", 1)
 
-enforce := _step("To enforce the policies, and let only Rollouts run Pods, run `auditor init --starter 3`.")
+roll_out(edit) := _step(edit, "To release in steps, with an analysis of each step", 2)
 
-_step(sentence) := {"fix": sentence, "example": ""}
+enforce(edit) := _step(edit, "To enforce the policies, and let only Rollouts run Pods", 3)
 
-# Step 1 if it fits the repository of the job, and otherwise the other fix.
-sign_or(job, other) := sign if {
+_step(edit, purpose, number) := {
+	"fix": sprintf("%v %v, run `auditor init --starter %v`.", [edit, purpose, number]), "example": "",
+}
+
+# Step 1 after the first sentence of the other fix if it fits the repository, and otherwise the other fix.
+sign_or(job, other) := sign(regex.replace(other.fix, `(?s)\. .*`, ".")) if {
 	_can_sign(job)
 } else := other
+
+# The same if the other fix is the remediation of the control.
+sign_or_default(job, edit) := sign(edit).fix if {
+	_can_sign(job)
+} else := ""
 
 # The starter would not match the signer and the format of existing signatures.
 _can_sign(job) if {

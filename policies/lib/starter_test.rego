@@ -12,9 +12,11 @@ _fix(fields) := advice if {
 	advice := data.lib.releases.attestation_fix(image, "sbom") with input as doc
 }
 
+_sbom := data.lib.starter.sign("Attest an SBOM for the digest of each image.")
+
 test_an_image_for_kubernetes_gets_the_starter if {
-	_fix({"touches": [_deploy]}) == data.lib.starter.sign
-	_fix({"touches": [], "production_images": [data.lib.sample_test.image]}) == data.lib.starter.sign
+	_fix({"touches": [_deploy]}) == _sbom
+	_fix({"touches": [], "production_images": [data.lib.sample_test.image]}) == _sbom
 }
 
 test_other_setups_get_the_general_example if {
@@ -54,9 +56,17 @@ test_the_job_for_a_plain_chart_waits_in_step_2 if {
 		"job": {"o/r#prod/deploy-prod": {"releases": [release]}}, "chart": {"o/r/charts/my-app": plain},
 	})
 	deployment := {"job": "o/r#prod/deploy-prod", "touch": _deploy}
-	data.controls.rollouts.watched._advice(deployment) == data.lib.starter.roll_out with input as doc
-	data.controls.rollouts.smoke_and_rollback._advice(deployment) == data.lib.starter.roll_out with input as doc
+	endswith(data.controls.rollouts.watched._advice(deployment).fix, "--starter 2`.") with input as doc
+	advice := data.controls.rollouts.smoke_and_rollback._advice(deployment) with input as doc
+	endswith(advice.fix, "--starter 2`.")
 	found := {"job": deployment.job, "smoke": {"rolls_back": false}}
 	fix := data.controls.rollouts.smoke_and_rollback._test_fix(found, deployment) with input as doc
-	fix == data.lib.starter.roll_out.fix
+	endswith(fix, "--starter 2`.")
+}
+
+test_the_edit_comes_before_the_starter if {
+	doc := data.lib.github_sample_test.deploying({"builds": [data.lib.sample_test.build], "touches": [_deploy]})
+	publication := {"job": doc.job[_id]}
+	fix := data.controls.attestations.promotion_waits._fix("is signed", publication) with input as doc
+	startswith(fix, "Publish the release tag last. To sign and attest")
 }

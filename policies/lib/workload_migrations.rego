@@ -3,7 +3,12 @@ package lib.workload_migrations
 import future.keywords.not
 
 # The name of a workload for messages.
-name(migration) := sprintf("%v `%v`", [migration.kind, data.lib.workloads.shown(migration.name)])
+name(migration) := data.lib.words.capital(data.lib.workloads.title(migration.kind, migration.name))
+
+# The same for a question.  Its fingerprint covers the quoted name, so confirmations depend on this spelling.
+name_in_question(migration) := sprintf("%v `%v`", [
+	migration.kind, replace(migration.name, "release-name", "RELEASE"),
+])
 
 # The command reverts migrations, changes their history or deletes data.
 reverts(command) if data.lib.migrations.reverts({"verb": "migrate", "command": command.command})

@@ -12,5 +12,8 @@ own_containers[id] := containers if {
 	count(containers) > 0
 }
 
-# The name of an object for messages.  Helm uses `release-name` if the name of the release is unknown.
-shown(name) := replace(name, "release-name", "RELEASE")
+# An object in a message.  Helm uses `release-name` if the name of the release is unknown, so the rest of the
+# name identifies the object.
+title(kind, name) := sprintf("the %v of the Helm release", [kind]) if {
+	name == "release-name"
+} else := sprintf("%v `%v`", [kind, regex.replace(name, `release-name-|-release-name`, "")])

@@ -37,7 +37,7 @@ CHANGES = (
     Change(
         "ci: test with real data",
         {PR: ("    image: golang:1.24\n", "    image: golang:1.24\n    secrets: [PROD_KUBECONFIG]\n")},
-        "Pipeline `pr` has access to the production secret `PROD_KUBECONFIG`",
+        "pipeline `pr` has access to the production secret `PROD_KUBECONFIG`",
     ),
 )
 

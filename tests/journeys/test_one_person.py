@@ -37,7 +37,7 @@ CHANGES = (
     Change("chore: release 0.5.0", {"pyproject.toml": ("0.4.0", "0.5.0")}),
     Change("ci: run a linter", {TEST: (PYTEST, f"{PYTEST}      - run: pipx run ruff check .\n")}),
     Change("ci: build with Python 3.13", {RELEASE: ("3.12", "3.13")}),
-    Change("ci: publish previews", {".github/workflows/preview.yml": PREVIEW}, "Job `preview` publishes a package"),
+    Change("ci: publish previews", {".github/workflows/preview.yml": PREVIEW}, "job `preview` publishes a package"),
     Change("ci: greet reporters", {".github/workflows/greet.yml": ECHO}, "github.event.issue.title"),
     Change("ci: ignore failed tests", {TEST: (PYTEST, "      - run: pytest || true\n")}, "`|| true` hides the failure"),
 )

@@ -17,6 +17,7 @@ from auditor.model.report import needs_unconfigured_source
 from tests import answering, auditing, real
 from tests.helpers.edits import find_contradictions
 from tests.helpers.losing import Rows, broken, record_reads, rows, rows_without
+from tests.helpers.names import find_raw_names
 from tests.helpers.parity import Comparison
 from tests.policies.bases import BASES, base_folder, base_report, name
 from tests.readers.oci import recipes
@@ -214,6 +215,7 @@ def test_a_trap_turns_exactly_what_it_names(trap, tmp_path, comparison):
     assert name(trap) in OTHER_CAUSES or not unexplained_services(report)
     assert not auditing.controls_with(report, "error")
     assert not unnamed_findings(report)
+    assert not find_raw_names(report)
     assert not repeated_examples(report, folder)
     assert not find_contradictions(report)
     assert not passes_if_unreadable(base, trap, folder, read, evidence)

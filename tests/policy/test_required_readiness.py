@@ -110,7 +110,7 @@ def test_a_prerequisite_that_is_not_fully_met_fails(team, sign, amount):
     assert [
         each["level"] for each in json.loads(sarif.render(report))["runs"][0]["results"] if each["ruleId"] == CONTROL
     ] == ["error"]
-    assert not any("cause of the mark" in str(edit) for edit in list_edits(report))
+    assert not any("Fix the findings about" in str(edit) for edit in list_edits(report))
 
 
 @pytest.mark.parametrize("name", ["shop", "my-org/shop", "MY-ORG/s*", "ghcr.io/my-org/shop"])

@@ -231,7 +231,7 @@ WITH_SOURCES = " ".join(kind for kind, files in REPOSITORIES.items() if files)
 IMPORTS = {
     "analysis": "",
     "analysis.(helm_values|inline_values)": "chart",
-    "analysis.kinds": "all",
+    "analysis.(kinds|shown_names)": "all",
     "analysis.kubernetes": "manifests kustomize chart",
     "analysis.kubernetes.(helm_release|helmfile.*|partial_templates|template_.*)": "",
     "analysis.kubernetes.template_functions": "chart",

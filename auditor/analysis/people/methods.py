@@ -25,7 +25,7 @@ def describe_method(path: Path, solution: Solution) -> str:
     """Return what the people of a proven path do, such as "skipping the review as an administrator"."""
     target, change, machines = path.target, path.route.change, list_machines(solution)
     if entry := next((each.entry for each in machines if path.route.outsiders), None):
-        return _describe_input(entry)
+        return _add_cache(_describe_input(entry), entry)
     if isinstance(target, DirectAccess):
         parts = ["changing the cluster directly" if target.type == "cluster" else "sending a pipeline to the CI server"]
     elif target.input and target.input.action:
@@ -36,7 +36,13 @@ def describe_method(path: Path, solution: Solution) -> str:
         parts += ["editing the pipeline"] * (path.type == "job file")
     parts += ["skipping the approval" if each.bypass else "approving the deployment" for each in solution.plan.passages]
     account = "machine" if machines else "second" if uses_second_account(solution) else ""
-    return join_words(list(dict.fromkeys(parts))) + (account and f", with a {account} account")
+    method = _add_cache(join_words(list(dict.fromkeys(parts))), target.input if isinstance(target, Job) else None)
+    return method + (account and f", with a {account} account")
+
+
+def _add_cache(method: str, used: JobInput | None) -> str:
+    """Return a method that names its cache. Without it, the action would seem to have no effect on production."""
+    return f"{method}, through {used.cache}" if used and used.cache not in method else method
 
 
 def _describe_input(used: JobInput) -> str:

@@ -227,6 +227,8 @@ class JobInput(Struct, frozen=True, kw_only=True):
     """`Input.origin`. Empty for a secret."""
     expression: str = ""
     """`Input.name`, such as `github.event.comment.body`. Empty for a secret."""
+    cache: str = ""
+    """The cache that carries the change, such as "the cache of `actions/cache`". Empty if there is none."""
     fix: Fix
     """How to remove the input."""
     entered: At

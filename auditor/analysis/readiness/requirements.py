@@ -224,7 +224,7 @@ def _advise_manifests(footprint: Footprint) -> str:
 
 
 def _name(workload: Workload) -> str:
-    return f"{workload.kind} `{workload.name.replace('release-name', 'RELEASE')}`"
+    return f"{workload.kind} `{workload.name.removeprefix('release-name-')}`"
 
 
 def _list_container_migrations(footprint: Footprint) -> Iterator[Requirement]:

@@ -15,6 +15,7 @@ from auditor.analysis.readiness.attribution import Names, unite
 from auditor.analysis.readiness.footprint import name_image
 from auditor.analysis.readiness.services import Services
 from auditor.analysis.readiness.shares import Share
+from auditor.analysis.shown_names import show_name
 from auditor.evidence.compressed import with_entries
 from auditor.model.control import Key, is_built_in
 from auditor.model.evidence import Evidence
@@ -48,7 +49,7 @@ class SharedFindings:
         for finding in result.findings:
             keys = (item.split()[1] for item in finding.items or () if item.startswith(("digest: ", "tag: ")))
             names = self._of_setting.get((finding.at, next(keys, ""))) or self._services_at.get(finding.at, set())
-            cited = unite(self._services.attribution.of_image, list_cited(finding.message))
+            cited = self._find_cited(finding.message, result.container)
             if len(cited) == 1 and cited < names:  # the legs of a matrix have the same location
                 names = cited
             for name in names & owners or owners:
@@ -57,6 +58,16 @@ class SharedFindings:
             return
         for name, own in findings.items():
             yield Share(index, self._limit_to(result, own), {name}, owners)
+
+    def _find_cited(self, message: str, repository: str) -> Names:
+        """Return the services of the images that a message names."""
+        cited = list_cited(message)
+        written = [image for image in self._variable_images if show_name(image, repository) in cited]
+        return unite(self._services.attribution.of_image, [*cited, *written])
+
+    @cached_property
+    def _variable_images(self) -> list[str]:
+        return [image for image in self._services.attribution.of_image if "$" in image]
 
     def _limit_to(self, result: Result, findings: list[Finding]) -> Result:
         """Return a result with only these findings. A failure hides what is unknown about the other images, so the

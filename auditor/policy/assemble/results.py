@@ -18,6 +18,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.plan_limits import find_limit
 from auditor.analysis.questions.identities import remove_lines
+from auditor.analysis.shown_names import show_names
 from auditor.model.control import Aspect, Control, is_built_in
 from auditor.model.evidence import Evidence
 from auditor.model.gap import Gap
@@ -35,6 +36,8 @@ from auditor.policy.texts.setting_text import SettingCommands
 from auditor.readers.text.text_cache import cache_separately
 from auditor.words import list_quoted, sentence
 
+_QUOTING_CONTROLS = frozenset({"credentials.not_on_argv", "pipelines.honoured_keys"})
+"""Controls whose messages quote an expression because it is the defect."""
 _EMPTY: list[Any] = []
 """One list for all results without findings or reasons: in a large audit these are a hundred thousand. Nothing is
 added to a report's lists."""
@@ -116,10 +119,7 @@ class _ResultBuilder:
     def _list_reasons(self, control_id: str, row: SubjectResult) -> list[Reason]:
         """Return why a row is unknown or has an error."""
         reasons = [Reason(gap=index) for index in row.gaps]
-        reasons += [
-            _uncertain_reason(control_id, failure, self._find_steps, has_gap=bool(row.gaps))
-            for failure in row.uncertain
-        ]
+        reasons += [_uncertain_reason(control_id, failure, row, self._find_steps) for failure in row.uncertain]
         if row.error:
             reasons.append(Reason(text=row.error, code="control.error"))
         return reasons
@@ -132,7 +132,7 @@ class _ResultBuilder:
             repository = self._evidence.hosted_repository.get(row.container)
         findings = []
         for failure in sorted(row.failures, key=lambda failure: _rank_failure(failure, sources)):
-            finding = self._build_finding(control_id, failure, sources)
+            finding = self._build_finding(control_id, failure, row, sources)
             finding = self._commands.add_to(finding, row.container)
             findings.append(plan_text.limit_finding(finding, find_limit(repository, failure.needs)))
         return findings
@@ -149,16 +149,17 @@ class _ResultBuilder:
                 sources[source_id] = source
         return sources
 
-    def _build_finding(self, control_id: str, failure: Failure, sources: Mapping[str, Source]) -> Finding:
+    def _build_finding(
+        self, control_id: str, failure: Failure, row: SubjectResult, sources: Mapping[str, Source]
+    ) -> Finding:
         """Return the finding for a failure. If the failure has no fix, the control provides one."""
         fix, example = failure.fix, failure.example
         if not fix:
             fix, example = ci_examples.fix_for_source(self._controls[control_id], sources.get(failure.at.source))
         # Findings with `items` are compared by these. Built-in controls always get them, so a message decides nothing.
         has_items = is_built_in(control_id) or failure.items is not UNSET
-        object_entry = objects.entry(failure.at)
         return Finding(
-            message=failure.message + _describe_related_location(failure.related, sources),
+            message=_show_message(control_id, failure, row) + self._describe_related(failure.related, sources),
             at=failure.at,
             risk=failure.risk,
             fix=fix,
@@ -171,8 +172,23 @@ class _ResultBuilder:
             fix_at=failure.fix_at if failure.fix_at and failure.fix_at != failure.at else UNSET,
             unaccepted=failure.unaccepted or UNSET,
             settings=list(failure.settings) or UNSET,
-            object_id=self._object_ids.get(object_entry, "") if object_entry else "",
+            object_id=self._find_object(failure.at),
         )
+
+    def _find_object(self, at: At) -> str:
+        """Return the ID of the object in a running cluster at a location, "" if there is none."""
+        entry = objects.entry(at)
+        return self._object_ids.get(entry, "") if entry else ""
+
+    def _describe_related(self, at: At | None, sources: Mapping[str, Source]) -> str:
+        """Return a sentence with the second location of a finding, "" if a reader could not open it."""
+        if at is None or at.source not in sources:
+            return ""
+        uri = sources[at.source].uri
+        if uri.startswith("kubernetes://"):
+            kind_and_name = "/".join(self._find_object(at).split("/")[-2:])
+            return f" See `{kind_and_name}`." if kind_and_name else ""
+        return f" See `{uri}:{at.line}`." if at.line else f" See `{uri}`."
 
     def _describe_resource(self, control: Control, row: SubjectResult) -> _Description:
         """Describe a resource whose ID tells a reader little: a merged change, a deployment or an image."""
@@ -197,7 +213,7 @@ def _list_failure_locations(evaluation: Evaluation) -> Iterator[At]:
     for entry in evaluation.results:
         for row, _ in entry.rows:
             for failure in row.failures:
-                yield failure.at
+                yield from filter(None, (failure.at, failure.related))
 
 
 def _find_unread_deployments(evidence: Evidence) -> Mapping[At, Topic]:
@@ -208,14 +224,14 @@ def _find_unread_deployments(evidence: Evidence) -> Mapping[At, Topic]:
 
 
 def _uncertain_reason(
-    control_id: str, failure: Failure, find_steps: Callable[[], Mapping[At, Topic]], *, has_gap: bool
+    control_id: str, failure: Failure, row: SubjectResult, find_steps: Callable[[], Mapping[At, Topic]]
 ) -> Reason:
     """Return the reason for a failure that missing evidence could disprove.
 
-    `find_steps` returns the result of `_find_unread_deployments`. `has_gap`: whether the result also has a gap.
+    `find_steps` returns the result of `_find_unread_deployments`.
     """
-    text = f"{failure.message} The result is uncertain, because some evidence is missing."
-    if has_gap:  # the gap has its own location and hint
+    text = f"{_show_message(control_id, failure, row)} The result is uncertain, because some evidence is missing."
+    if row.gaps:  # the gap has its own location and hint
         return Reason(text=text, code=control_id)
     # A hint has no text to paste, so a fix that refers to such a text cannot be a hint.
     has_example = failure.example or any(setting.type in REQUIREMENT_TYPES for setting in failure.settings)
@@ -245,12 +261,10 @@ def _rank_failure(failure: Failure, sources: Mapping[str, Source]) -> tuple[bool
     return is_in_configuration, failure.message, failure.at.source, failure.at.line, failure.at.column
 
 
-def _describe_related_location(at: At | None, sources: Mapping[str, Source]) -> str:
-    """Return a sentence with the second location of a finding, "" if there is none."""
-    if at is None or at.source not in sources:
-        return ""
-    line = f":{at.line}" if at.line else ""
-    return f" See `{sources[at.source].uri}{line}`."
+def _show_message(control_id: str, failure: Failure, row: SubjectResult) -> str:
+    """Return the message of a failure for a report. That of a custom control stays, because it can decide what is worse."""
+    is_unchanged = control_id in _QUOTING_CONTROLS or not is_built_in(control_id)
+    return failure.message if is_unchanged else show_names(failure.message, row.container)
 
 
 def _move_reason_to_doubt(result: Result, gaps: list[Gap]) -> Result:

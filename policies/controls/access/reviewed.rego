@@ -40,8 +40,8 @@
 #     pci-4.0.1: [7.2.4]
 #     iso27001-2022: [A.5.18]
 #   remediation: |
-#     Run `auditor access --start-review`. Enter the decisions and the date in the new file, and merge it with
-#     a pull request. Then remove each access that has the decision `remove`.
+#     Add a review of all access. Run `auditor access --start-review`. Enter the decisions and the date in the
+#     new file, and merge it with a pull request. Then remove each access that has the decision `remove`.
 #   examples:
 #     passes: |
 #       decisions:
@@ -73,7 +73,7 @@ failures contains {"subject": _all, "message": message, "at": problem.at, "fix":
 	_is_reported(review)
 	some problem in review.problems
 	message := sprintf("The review `%v` is %v: %v", [review.file, review.state, problem.message])
-	fix := "Correct this line of the review, or start a new one with `auditor access --start-review`."
+	fix := "Correct this line of the review. To start a new one, run `auditor access --start-review`."
 	items := data.lib.items.named("invalid-review", [review.file])
 }
 

@@ -29,7 +29,7 @@
 #     soc2-tsc-2017-2022: [CC6.1]
 #     iso27001-2022: [A.8.5]
 #   remediation: |
-#     Run `auditor access` to list the accounts, and ask their holders to add a second factor. Then turn on
+#     Ask the holders of the accounts to add a second factor. To list them, run `auditor access`. Then turn on
 #     "Require two-factor authentication" under "Authentication security" in the settings of the organization.
 #   examples:
 #     passes: |

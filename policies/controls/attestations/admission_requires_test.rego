@@ -24,7 +24,7 @@ test_fail_provenance_by_digest_is_not_demanded if {
 	doc := _document({"escapes": escapes})
 	some failure in data.controls.attestations.admission_requires.failures with input as doc
 	contains(failure.message, "can be deployed to namespace `prod` without signed SLSA provenance")
-	endswith(failure.message, " if they are referenced by digest, for example `ghcr.io/my-org/0@sha256:00`.")
+	endswith(failure.message, " if they are referenced by digest.")
 	failure.absent == ["admission_policy.kind", "verify_rule.rule", "required_attestation.predicate"]
 }
 
@@ -33,7 +33,7 @@ test_fail_says_what_falls_short if {
 	misses := [{"rule": "default/ClusterPolicy/p#r", "reasons": ["it asks for no CycloneDX SBOM"], "at": _at}]
 	doc := _document({"escapes": escapes, "near_misses": misses})
 	messages := {f.message | some f in data.controls.attestations.admission_requires.failures} with input as doc
-	"Rule `r` in ClusterPolicy `p` is not sufficient: it asks for no CycloneDX SBOM." in messages
+	"Rule `r` in ClusterPolicy `p` admits unverified images: it asks for no CycloneDX SBOM." in messages
 }
 
 test_unknown_escapes if {
@@ -70,7 +70,7 @@ test_fail_names_what_escapes_by_tag_and_by_digest_once if {
 	messages := {f.message | some f in data.controls.attestations.admission_requires.failures} with input as doc
 	count(messages) == 1
 	some message in messages
-	endswith(message, " without a signed SBOM, for example `a/b:0`.")
+	endswith(message, " without a signed SBOM.")
 }
 
 test_fail_fix_leaves_a_builder_that_nobody_declares_to_its_reader if {

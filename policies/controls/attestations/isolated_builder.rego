@@ -87,7 +87,9 @@ failures contains {"subject": made.id, "message": message, "at": remark.at, "fix
 	not data.lib.ci.is_github(maker)
 	is_array(maker.unread)
 	some remark in maker.unread
-	hidden := sprintf("Job `%v` creates the provenance with code that is not in the pipeline file", [maker.name])
+	hidden := sprintf("Job `%v` creates the provenance with code that is not in the pipeline file", [
+		maker.name,
+	])
 	message := data.lib.reasons.added(hidden, remark.message)
 }
 

@@ -89,7 +89,7 @@ failures contains {
 	])
 	doubts := ["unread origins" | data.lib.releases.may_inherit(publication, _proofs[what])]
 	absent := array.concat([field], array.concat(doubts, script.absent))
-	fix := data.lib.starter.sign_or(publication.job, {"fix": _first(what, publication)}).fix
+	fix := _fix(what, publication)
 	items := data.lib.items.named(
 		sprintf("published-before-%v", [object.get(_proofs, what, "scan")]),
 		[publish.image],
@@ -97,13 +97,18 @@ failures contains {
 }
 
 # The promotion cannot wait for a job that does not exist.
-_first(what, publication) := "" if {
+_fix(what, publication) := starter if {
+	starter := data.lib.starter.sign_or_default(publication.job, "Publish the release tag last.")
+	starter != ""
+} else := "" if {
 	not data.lib.releases.lacks(publication, object.get(_proofs, what, "scan"))
 } else := sprintf("Publish the release tag last. First, fix the finding of `%v`. %v", [
 	_controls[what], data.lib.fixes.guide("build"),
 ]) if {
 	data.lib.ci.is_github(publication.job)
-} else := sprintf("First, add a job for this step (`auditor explain %v`).", [_controls[what]])
+} else := sprintf("First, add a job for this step. For an example, run `auditor explain %v`.", [
+	_controls[what],
+])
 
 _controls := {
 	"is scanned": "pipelines.scan_before_publish",

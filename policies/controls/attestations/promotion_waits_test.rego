@@ -43,5 +43,6 @@ test_not_applicable_no_release if {
 test_fail_fix_is_the_missing_job_first if {
 	doc := data.lib.sample_test.attesting("release/attest-sbom", {"attests": []})
 	some failure in data.controls.attestations.promotion_waits.failures with input as doc
-	failure.fix == "First, add a job for this step (`auditor explain attestations.sbom_attested`)."
+	startswith(failure.fix, "First, add a job for this step. ")
+	endswith(failure.fix, "`auditor explain attestations.sbom_attested`.")
 }

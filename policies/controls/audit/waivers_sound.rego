@@ -109,7 +109,7 @@ _days(entry) := data.lib.words.counted(entry.confirms.max_days, "day")
 _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.", [_days(entry)]) if {
 	entry.state == "too long"
 } else := concat(" ", [
-	"Let an administrator run `auditor confirm`, which replaces the confirmation.",
+	"Replace the confirmation. Let an administrator run `auditor confirm`.",
 	"A bypass needs its actors in `scope.bypass_actors`, and a waiver for `duties.two_people_at_least`.",
 ]) if {
 	entry.state in {"lapsed", "contradicted", "expired"}
@@ -135,10 +135,10 @@ _confirmation_fix(entry) := sprintf("Set `expires` to a date within the next %v.
 } else := concat(" ", [_people[entry.state], "let two current people run `auditor confirm`."]) if {
 	entry.state in object.keys(_people)
 } else := {
-	"expired": "Let two people check the question again and run `auditor confirm`, or remove the confirmation.",
+	"expired": "Let two people check the question again. Then run `auditor confirm`, or remove the entry.",
 	"contradicted": "Remove the confirmation, and close the path that `duties.two_people_at_least` reports.",
 	"duplicate": "Keep only one of the two confirmations.",
-	"not confirmable": "Remove the confirmation, and use an answer that `auditor explain` prints.",
+	"not confirmable": "Remove the confirmation. Use an answer that `auditor explain` prints.",
 }[entry.state] if {
 	entry.state in {"expired", "contradicted", "duplicate", "not confirmable"}
 } else := replace(_fix(entry), "waiver", "confirmation")

@@ -84,7 +84,7 @@ test_fail_confirmation if {
 		"too long": "90 days",
 		"lapsed": "fingerprint: 0a1b2c3d",
 		"contradicted": "about the merge",
-		"not confirmable": "use an answer",
+		"not confirmable": "Use an answer",
 		"matches nothing": "Remove the confirmation.",
 	} {
 		[failure] := _confirmation(state, {"current_fingerprint": "0a1b2c3d"})

@@ -252,17 +252,19 @@ _inexact_finding(id, trust, what, pin) := {
 	"subject": id, "message": message, "at": pin.at, "fix_at": _fix_location(trust, pin.at),
 	"risk": _risk(trust), "fix": _exact_subject_fix(trust), "example": _example(trust), "items": items,
 } if {
-	message := sprintf("%v, because `%v` %v.", [_what_matches(pin, trust, what), pin.claim, _why_inexact(pin)])
+	message := sprintf("%v, because `%v` %v.", [
+		_what_matches(pin, trust, what), pin.claim, _why_inexact(pin),
+	])
 	items := data.lib.items.each(sprintf("any-%v: %v", [what, pin.claim]), _item_values(pin))
 }
 
-_what_matches(pin, trust, what) := sprintf("More than one %v can match", [
+_what_matches(pin, trust, what) := sprintf("More than one %v can match the trust policy", [
 	_required_properties[trust.product][what],
 ]) if {
 	pin.how == "pattern"
-} else := "Any repository of the owner can match" if {
+} else := "Any repository of the owner can match the trust policy" if {
 	_checks_owner(trust, what)
-} else := sprintf("Any %v can match", [_required_properties[trust.product][what]])
+} else := sprintf("Any %v can match the trust policy", [_required_properties[trust.product][what]])
 
 _why_inexact(pin) := "is not compared with an exact value" if pin.how == "pattern"
 
@@ -283,7 +285,7 @@ _broad_alternative_finding(id, trust, what, remark) := {
 	"risk": _risk(trust), "fix": fix, "example": _example(trust), "items": items,
 } if {
 	message := data.lib.reasons.added(
-		sprintf("Any %v can match", [_required_properties[trust.product][what]]),
+		sprintf("Any %v can match the trust policy", [_required_properties[trust.product][what]]),
 		remark.message,
 	)
 	fix := _broad_alternative_fix(trust)
@@ -306,14 +308,14 @@ _pull_request_finding(id, trust, remark) := {
 	"risk": _risk(trust), "fix": _exact_subject_fix(trust), "example": _example(trust),
 	"items": ["pull-requests"],
 } if {
-	message := data.lib.reasons.added("Pull requests can match", remark.message)
+	message := data.lib.reasons.added("Pull requests can match the trust policy", remark.message)
 }
 
 _unprotected_branch_finding(id, trust, remark) := {
 	"subject": id, "message": message, "at": remark.at,
 	"risk": _risk(trust), "fix": _unprotected_branch_fix, "items": items,
 } if {
-	message := data.lib.reasons.added("Unreviewed code can match", remark.message)
+	message := data.lib.reasons.added("Unreviewed code can match the trust policy", remark.message)
 	items := data.lib.items.quoted("unreviewed-ref", remark.message)
 }
 
@@ -341,7 +343,9 @@ _impossible_claim_finding(id, trust, pin) := {
 
 _impossible_claim_message(pin, trust) := message if {
 	_is_withheld_by_aws(pin, trust)
-	message := sprintf("AWS does not pass the claim `%v` to conditions, so no pipeline can match.", [pin.claim])
+	message := sprintf("AWS does not pass the claim `%v` to conditions, so no pipeline can match.", [
+		pin.claim,
+	])
 }
 
 _impossible_claim_message(pin, trust) := message if {

@@ -42,13 +42,17 @@ test_pass_all_three if {
 test_fail_prefix if {
 	doc := _trusting({"pins": [_project, _pipeline, _pin("ref", "ref", "pattern", ["main"])]})
 	messages := _said(doc)
-	messages == {"More than one branch can match, because `ref` is not compared with an exact value."}
+	messages == {
+		"More than one branch can match the trust policy, because `ref` is not compared with an exact value.",
+	}
 }
 
 test_fail_prefix_of_the_subject if {
 	doc := _trusting({"pins": [_project, _pipeline, _pin("sub", "subject", "pattern", [])]})
 	messages := _said(doc)
-	messages == {"More than one branch can match, because `sub` is not compared with an exact value."}
+	messages == {
+		"More than one branch can match the trust policy, because `sub` is not compared with an exact value.",
+	}
 }
 
 test_fail_subject_of_pull_requests if {
@@ -56,7 +60,7 @@ test_fail_subject_of_pull_requests if {
 	doc := _trusting({"pins": [_project, _pipeline, _pin("sub", "subject", "equals", [sub])]})
 	messages := _said(doc)
 	messages == {concat(" ", [
-		"Any branch can match, because `sub` is `project:shop:pipeline:prod:pull_request`,",
+		"Any branch can match the trust policy, because `sub` is `project:shop:pipeline:prod:pull_request`,",
 		"which contains none.",
 	])}
 }
@@ -64,7 +68,7 @@ test_fail_subject_of_pull_requests if {
 test_fail_present if {
 	doc := _trusting({"pins": [_project, _pipeline, _pin("ref", "ref", "present", [])]})
 	messages := _said(doc)
-	messages == {"Any branch can match, because `ref` must only be present."}
+	messages == {"Any branch can match the trust policy, because `ref` must only be present."}
 }
 
 test_fail_claim_that_no_token_has if {
@@ -103,7 +107,7 @@ test_fail_subject_with_only_the_owner if {
 	doc := _trusting({"product": "GitHub Actions", "pins": [owner, subject, _ref]})
 	messages := _said(doc)
 	reason := "`sub` is `repository_owner:acme`, which contains none"
-	messages == {sprintf("Any repository of the owner can match, because %v.", [reason])}
+	messages == {sprintf("Any repository of the owner can match the trust policy, because %v.", [reason])}
 }
 
 test_fail_names_the_variable_file if {
@@ -123,7 +127,7 @@ test_fail_alternative if {
 	remark := {"message": "an alternative lets tokens in whatever their `ref`", "at": _at}
 	doc := _trusting({"pins": [_project, _pipeline], "any_branch": [remark]})
 	messages := _said(doc)
-	messages == {"Any branch can match: an alternative lets tokens in whatever their `ref`."}
+	messages == {"Any branch can match the trust policy: an alternative lets tokens in whatever their `ref`."}
 }
 
 test_fail_every_account_of_aws if {
@@ -161,13 +165,13 @@ test_unknown_what_a_pin_is_of if {
 test_fail_run_for_a_pull_request if {
 	doc := _trusting({"pull_requests": [{"message": "pipeline prod runs for pull requests too", "at": _at}]})
 	messages := _said(doc)
-	messages == {"Pull requests can match: pipeline prod runs for pull requests too."}
+	messages == {"Pull requests can match the trust policy: pipeline prod runs for pull requests too."}
 }
 
 test_fail_branch_that_nobody_protects if {
 	doc := _trusting({"unprotected": [{"message": "feature/x is a branch for one change", "at": _at}]})
 	messages := _said(doc)
-	messages == {"Unreviewed code can match: feature/x is a branch for one change."}
+	messages == {"Unreviewed code can match the trust policy: feature/x is a branch for one change."}
 }
 
 test_unknown_whether_a_branch_is_protected if {

@@ -66,7 +66,7 @@ failures contains {
 	advice := _advice(chart, container)
 	message := sprintf("Container `%v` in %v uses %v without a digest.", [
 		container.container,
-		data.lib.workloads.shown(container.object),
+		data.lib.workloads.title(split(container.object, "/")[0], split(container.object, "/")[1]),
 		_shown(chart, container),
 	])
 	items := data.lib.items.named("container", [container.object, container.container])

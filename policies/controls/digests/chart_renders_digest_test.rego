@@ -57,17 +57,17 @@ test_fail_value_left_out if {
 	)
 	messages := _said(doc)
 	messages == {
-		"Container `my-app` in Rollout/my-app uses `ghcr.io/my-org/my-app` without a digest.",
+		"Container `my-app` in Rollout `my-app` uses `ghcr.io/my-org/my-app` without a digest.",
 	}
 }
 
 test_fail_a_tag_is_named_where_values_are_known if {
 	tagged := object.union(_container(""), {"image": "ghcr.io/my-org/my-app:latest", "tag": "latest"})
 	plain := _with_fact("chart", "o/r/charts/my-app", {"containers": [tagged], "values": []})
-	_said(plain) == {"Container `my-app` in Rollout/my-app uses `ghcr.io/my-org/my-app` without a digest."}
+	_said(plain) == {"Container `my-app` in Rollout `my-app` uses `ghcr.io/my-org/my-app` without a digest."}
 	given := _with_fact("chart", "o/r/charts/my-app", {"containers": [tagged], "values": ["values-prod.yaml"]})
 	_said(given) == {
-		"Container `my-app` in Rollout/my-app uses `ghcr.io/my-org/my-app:latest` without a digest.",
+		"Container `my-app` in Rollout `my-app` uses `ghcr.io/my-org/my-app:latest` without a digest.",
 	}
 }
 
@@ -141,7 +141,7 @@ test_fail_placeholders_are_not_shown_as_names if {
 	app := object.union(_container(""), {"image": "IMAGE:1.0.0", "object": "Deployment/release-name-app"})
 	doc := _with_fact("chart", "o/r/charts/my-app", {"containers": [_container(_digest), app]})
 	some failure in data.controls.digests.chart_renders_digest.failures with input as doc
-	endswith(failure.message, "in Deployment/RELEASE-app uses an image without a digest.")
+	endswith(failure.message, "in Deployment `app` uses an image without a digest.")
 	failure.example == ""
 }
 

@@ -306,7 +306,7 @@ test_fail_tag_although_a_called_workflow_builds if {
 	built := data.lib.github_sample_test.with_job("deploy.yml", "image/make", [], builds)
 	doc := object.union(built, {"job": {"o/r#deploy.yml/deploy": {"touches": [touch]}}})
 	some failure in data.controls.digests.deploy_by_digest.failures with input as doc
-	failure.fix == data.lib.starter.sign.fix
+	endswith(failure.fix, "--starter 1`.")
 }
 
 # A platform that builds the source code runs no image of the pipeline.

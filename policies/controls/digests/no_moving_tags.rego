@@ -58,7 +58,7 @@ failures contains {"subject": id, "message": message, "at": publish.at, "fix": f
 	some id, job in _jobs
 	some publish in job.publishes
 	publish.tag_kind == "moving"
-	fix := data.lib.starter.sign_or(job, {"fix": ""}).fix
+	fix := data.lib.starter.sign_or_default(job, "Remove this tag, and publish only the tag of the release.")
 	message := sprintf("Job `%v` publishes the mutable tag `%v`%v.", [
 		job.name,
 		data.lib.releases.reference(publish),

@@ -87,7 +87,7 @@ test_fail_workflow_that_builds_the_image_needs_only_its_digest if {
 	touch := data.lib.sample_test.deploy("prod", data.lib.sample_test.source("none", ""))
 	doc := data.lib.github_sample_test.deploying({"builds": [data.lib.sample_test.build], "touches": [touch]})
 	some failure in data.controls.digests.preflight_match.failures with input as doc
-	failure.fix == data.lib.starter.sign.fix
+	endswith(failure.fix, "--starter 1`.")
 	signing := object.union(doc, {"job": {"o/r#deploy.yml/deploy": {"signs": [data.lib.sample_test.sign]}}})
 	some other in data.controls.digests.preflight_match.failures with input as signing
 	startswith(other.fix, "Deploy the digest that job `deploy` pushes.")

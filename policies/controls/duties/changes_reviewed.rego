@@ -85,7 +85,7 @@ failures contains {
 	message := sprintf("%v %v.", [
 		data.lib.words.capital(data.lib.hosting.called(change)), _violation(change),
 	])
-	fix := sprintf("Have %v reviewed now, and record the result with `auditor waive`. %v", [
+	fix := sprintf("Have %v reviewed now. Record the result with `auditor waive`. %v", [
 		data.lib.hosting.called(change),
 		"To prevent this in the future, see `branches.approvals_required`.",
 	])

@@ -69,7 +69,7 @@ failures contains {
 		data.lib.words.capital(called), _more(id), push.verb,
 		substring(change.when, 0, 10), data.lib.hosting.pusher(change),
 	])
-	fix := sprintf("Have %v reviewed now, and record the result with `auditor waive`. %v", [
+	fix := sprintf("Have %v reviewed now. Record the result with `auditor waive`. %v", [
 		called,
 		"To prevent this in the future, see `branches.pull_request_required`.",
 	])

@@ -133,17 +133,21 @@ _other_process(id, job) := " If pull request reviews are your approval, set `pro
 	data.lib.fixes.by_credential(id, job) == ""
 } else := ""
 
-_message(id, job) := sprintf("Job `%v` can start without job `%v`.", [
-	data.lib.fixes.name(id), _ineffective(job)[0].job,
+_message(id, job) := sprintf("Job `%v` can start without job `%v`, so %v.", [
+	data.lib.fixes.name(id), _ineffective(job)[0].job, _effect(job),
 ]) if {
 	count(_ineffective(job)) > 0
 } else := data.lib.commits.unreviewed(id, job).message if {
 	data.lib.commits.unreviewed(id, job)
-} else := sprintf("Job `%v` waits only for an App, which is not a person: %v.", [
+} else := sprintf("Production job `%v` waits only for an App, which is not a person: %v.", [
 	data.lib.fixes.name(id), concat(", ", apps),
 ]) if {
 	apps := data.lib.hosting.approving_apps(id, job.environment)
-} else := sprintf("Job `%v` does not wait for an approval.", [data.lib.fixes.name(id)])
+} else := sprintf("Job `%v` does not wait for an approval, so %v.", [data.lib.fixes.name(id), _effect(job)])
+
+_effect(job) := sprintf("%v can change production", [trigger]) if {
+	trigger := data.lib.triggers.weakest(input.pipeline[job.pipeline])
+} else := "each run can change production"
 
 # Gates of GitHub Actions before the job that do not stop it.
 _ineffective(job) := [{"job": data.lib.fixes.name(id), "environment": split(gate, "#environments/")[1]} |

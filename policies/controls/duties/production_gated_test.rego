@@ -129,7 +129,7 @@ test_fail_gate_of_a_needed_job_does_not_stop_the_job if {
 	})
 	doc := object.union(approving, {"job": object.union(approving.job, deploying.job)})
 	some failure in data.controls.duties.production_gated.failures with input as doc
-	failure.message == "Job `deploy` can start without job `approve`."
+	failure.message == "Job `deploy` can start without job `approve`, so a manual run can change production."
 	failure.example == "jobs:\n  deploy:\n    environment: production"
 }
 
@@ -208,7 +208,7 @@ test_fail_push_is_reported_instead_of_a_pull_request if {
 
 test_fail_job_also_changes_production_directly if {
 	[failure] := _ungated([_commit({}), _helm_upgrade])
-	failure.message == "Job `deploy` does not wait for an approval."
+	failure.message == "Job `deploy` does not wait for an approval, so a manual run can change production."
 	failure.example == "jobs:\n  deploy:\n    environment: production"
 }
 
@@ -260,4 +260,9 @@ test_fail_a_job_that_deploys_merges_can_use_the_other_process if {
 	_names_other_process("push", {}) == {true}
 	_names_other_process("manual", {}) == {false}
 	_names_other_process("push", {"process": "gated"}) == {false}
+}
+
+test_an_unknown_trigger_is_not_named if {
+	text := data.controls.duties.production_gated._effect({"pipeline": "o/r#p"}) with input as {}
+	text == "each run can change production"
 }

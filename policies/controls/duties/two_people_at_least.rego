@@ -52,8 +52,9 @@
 #     dora-2024-1774: [17(1)(b)]
 #     nis2-2024-2690: [6.4.1, 11.2.2(a)]
 #   remediation: |
-#     Close each path that needs fewer than {minimum} people. To list the paths, and the controls to fix for
-#     each path, run `auditor explain duties.two_people_at_least SERVICE`.
+#     Require a review for production branches, and move production credentials to an environment that only
+#     these branches can use. To list each path that needs fewer than {minimum} people, with the controls to
+#     fix, run `auditor explain duties.two_people_at_least SERVICE`.
 #   examples:
 #     passes: |
 #       # Ruleset of main, without a bypass list. Only main can deploy.
@@ -74,26 +75,24 @@ subjects contains id if {
 
 failures contains {
 	"subject": id, "message": message, "at": path.at,
-	"risk": _risk(service.most), "fix": _fix(service.fixes),
+	"risk": _risk(service.most), "fix": _fix(service),
 } if {
 	some id, service in input.service
 	_too_few(service)
 	not _open(service)
 	path := service.paths[0]
-	message := sprintf("%v to change production, but %v are required. %v%v", [
-		_enough(service.most), _minimum, path.summary, _possibly_open(service),
-	])
+	message := sprintf("%v %v%v", [_describe(id, path, service.most), path.summary, _possibly_open(service)])
 }
 
 failures contains {
 	"subject": id, "message": message, "at": path.at,
-	"risk": risk, "fix": _fix(service.fixes),
+	"risk": risk, "fix": _fix(service),
 } if {
 	some id, service in input.service
 	_open(service)
 	path := service.paths[0]
 	risk := sprintf("%v can change production", [path.outsider])
-	message := sprintf("%v. %v", [risk, path.summary])
+	message := sprintf("%v can deploy `%v`%v. %v", [path.outsider, _name(id), _method(path), path.summary])
 }
 
 # No source reads a "proven path", so this failure always gives an unknown result.
@@ -108,6 +107,30 @@ failures contains {
 		_interval(service), _minimum, _possibly_open(service),
 	])
 }
+
+_describe(id, path, most) := text if {
+	most == 1
+	text := sprintf("%v can deploy `%v` alone%v.", [_who(path), _name(id), _method(path)])
+} else := sprintf("%v people instead of %v can deploy `%v`%v.", [most, _minimum, _name(id), _method(path)])
+
+_name(id) := regex.replace(id, `^.*/`, "")
+
+_method(path) := sprintf(", by %v", [path.method]) if {
+	path.method
+} else := ""
+
+_who(path) := "A third party" if {
+	path.actor == "third_party"
+} else := concat(" or ", [sprintf("`%v`", [name]) | some name in path.alone.names]) if {
+	not path.alone.incomplete
+	path.alone.count > 0
+	path.alone.count == count(path.alone.names)
+} else := "Any writer" if {
+	path.alone.any_writer
+} else := sprintf("Any of %v people", [path.alone.count]) if {
+	not path.alone.incomplete
+	path.alone.count > 1
+} else := "One person"
 
 _open(service) if {
 	service.most == 1
@@ -140,12 +163,29 @@ _interval(number) := sprintf("%v or more", [number.least]) if {
 	number.most == number.least + 1
 } else := sprintf("between %v and %v", [number.least, number.most])
 
-_fix(fixes) := concat(" ", array.concat([_shortened(texts, at) | some at, _ in texts], [outcome])) if {
+_fix(service) := concat(" ", array.concat([_shortened(texts, at) | some at, _ in texts], [outcome])) if {
+	fixes := service.fixes
 	count(fixes) > 0
-	all_texts := [fix.text | some fix in fixes]
+	all_texts := array.concat(_closing(service.paths[0], fixes), [fix.text | some fix in fixes])
 	texts := [text | some index, text in all_texts; not text in array.slice(all_texts, 0, index)]
-	outcome := sprintf("After %v, %v.%v", [_these(count(texts)), _outcome(fixes[count(fixes) - 1]), _last_step])
+	outcome := sprintf("After %v, %v.%v", [
+		_these(count(texts)), _outcome(fixes[count(fixes) - 1]), _last_step,
+	])
 } else := ""
+
+# The text of the fix that closes a path, so that it comes first.  Empty if none is known, or if people must
+# be added first.  The best one changes a step of the path, and the next best the file of the job.
+_closing(path, fixes) := [text] if {
+	not "people" in {fix.order | some fix in fixes}
+	steps := {step.at | some step in path.steps}
+	candidates := {[count(steps & {fix.at}) == 0, position, fix.at.source != path.at.source, index] |
+		some index, fix in fixes
+		some position, control in array.concat(path.closed_by, [fix.control | fix.at in steps])
+		control == fix.control
+	}
+	count(candidates) > 0
+	text := fixes[min(candidates)[3]].text
+} else := []
 
 _last_step := " You must also confirm the assumptions of the service." if {
 	data.parameters["duties.two_people_at_least"].confirm_assumptions

@@ -115,7 +115,9 @@ failures contains {
 	is_array(job.gates)
 	count(job.gates) == 0
 	fix := concat(" ", [_gate(id, job), "It also resolves the finding of `duties.production_gated`."])
-	message := sprintf("Job `%v` migrates the production database without waiting for an approval.", [job.name])
+	message := sprintf("Job `%v` migrates the production database without waiting for an approval.", [
+		job.name,
+	])
 }
 
 failures contains {
@@ -254,7 +256,7 @@ failures contains {
 	late := [each | some each in timings; not each.order in {"before", "once", "skipped"}]
 	timing := late[count(late) - 1]
 	message := sprintf("%v%v.", [
-		_possibly_late(data.lib.workload_migrations.name(migration), timing),
+		_possibly_late(data.lib.workload_migrations.name_in_question(migration), timing),
 		{true: "", false: sprintf(", if %v installs it", [timing.tool])}[timing.order == "unknown"],
 	])
 	items := data.lib.items.named("order", [timing.order])
@@ -266,8 +268,10 @@ failures contains {
 	some id, migration in data.lib.workload_migrations.advancing
 	some command in migration.commands
 	not command.command in _only_history
-	[verb, absent] := {"succeeds": ["can", []], "unknown": ["may", ["unread commands"]]}[command.on_failure]
-	name := data.lib.workload_migrations.name(migration)
+	[name, verb, absent] := {
+		"succeeds": [data.lib.workload_migrations.name(migration), "can", []],
+		"unknown": [data.lib.workload_migrations.name_in_question(migration), "may", ["unread commands"]],
+	}[command.on_failure]
 	message := data.lib.reasons.added(
 		sprintf("%v %v succeed although the migration has failed", [name, verb]),
 		command.why,
@@ -297,10 +301,9 @@ _only_history := {"baseline", "migration repair", "repair"}
 
 _too_late(timing) := "does not run when a new version is deployed" if {
 	timing.order == "never"
-} else := sprintf("migrates the database %v %v `%v` is updated", [
+} else := sprintf("migrates the database %v %v is updated", [
 	{"after": "after", "together": "while"}[timing.order],
-	split(timing.workload, "/")[0],
-	data.lib.workloads.shown(split(timing.workload, "/")[1]),
+	data.lib.workloads.title(split(timing.workload, "/")[0], split(timing.workload, "/")[1]),
 ])
 
 _possibly_late(name, timing) := sprintf("%v runs again only if each release changes its name", [name]) if {

@@ -137,7 +137,7 @@ failures contains {
 	command.unread
 	message := sprintf(
 		"%v may revert migrations. The migration command of its container `%v` could not be evaluated.",
-		[data.lib.workload_migrations.name(migration), command.container],
+		[data.lib.workload_migrations.name_in_question(migration), command.container],
 	)
 	fix := "Call the migration tool and its subcommand directly in `command`, such as `goose up`."
 	items := data.lib.items.named("unknown-command", [command.tool])

@@ -40,9 +40,8 @@
 #     iso27001-2022: [A.8.9]
 #     nis2-2024-2690: [6.3.1]
 #   remediation: |
-#     If the setting refers to something that is missing, such as a job in `needs`, add the missing item.
-#     Otherwise, use a supported setting. If the file cannot be parsed, correct it at the location of the
-#     finding.
+#     Use a supported setting, or add what the setting refers to, such as a job in `needs`. If the file cannot
+#     be parsed, correct it at the location of the finding.
 #   remediation_examples:
 #     gocdnext server with another version, in auditor.yaml: |
 #       sources:

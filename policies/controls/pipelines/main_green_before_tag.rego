@@ -357,10 +357,11 @@ _no_check_finding(release) := {
 	[fix, example] := _advice(release)
 }
 
-_invalid_check_finding(release, check, message) := {
+_invalid_check_finding(release, check, defect) := {
 	"subject": release.pipeline, "message": message, "at": check.at, "absent": _absent,
-	"fix": fix, "example": example, "items": data.lib.items.quoted("check", message),
+	"fix": fix, "example": example, "items": data.lib.items.quoted("check", defect),
 } if {
+	message := data.lib.reasons.added("An untested commit can be released", defect)
 	[fix, example] := _advice(release)
 }
 
@@ -368,7 +369,9 @@ _no_tests_finding(release, check) := {
 	"subject": release.pipeline, "message": message, "at": check.at, "fix": fix,
 	"absent": array.concat(_absent, ["job.pipeline"]), "items": ["check: no-tests"],
 } if {
-	message := sprintf("The check is for pipeline `%v`, in which no recognized test can fail.", [check.pipeline])
+	message := sprintf("The check is for pipeline `%v`, in which no recognized test can fail.", [
+		check.pipeline,
+	])
 	fix := sprintf("Run the tests in pipeline `%v`, or check a pipeline that runs them.", [check.pipeline])
 }
 
@@ -413,7 +416,9 @@ _wrong_image(release, check) := [message |
 	not released in built
 	some other in _main_names
 	released in _built_by(other)
-	message := sprintf("The check is for pipeline `%v`, which does not build `%v`.", [check.pipeline, released])
+	message := sprintf("The check is for pipeline `%v`, which does not build `%v`.", [
+		check.pipeline, released,
+	])
 ]
 
 _tag_or_release(pipeline) := "release" if {

@@ -2,7 +2,7 @@ package controls.pipelines.main_green_before_tag_test
 
 _said(doc) := messages if {
 	found := data.controls.pipelines.main_green_before_tag.failures with input as doc
-	messages := {failure.message | some failure in found}
+	messages := {trim_prefix(failure.message, "An untested commit can be released. ") | some failure in found}
 }
 
 _absent(doc) := kinds if {
@@ -327,7 +327,7 @@ test_fail_doubtful if {
 		},
 	)
 	messages := _said(doc)
-	messages == {"a max-age of 0 accepts any run"}
+	messages == {"An untested commit can be released: a max-age of 0 accepts any run."}
 }
 
 test_unknown_order_unread if {

@@ -549,9 +549,10 @@ _subject(id, job) := id if data.lib.ci.is_github(job)
 
 _subject(_, job) := job.pipeline if not data.lib.ci.is_github(job)
 
-_job_or_pipeline(id, job) := sprintf("Job `%v`", [data.lib.fixes.name(id)]) if {
+# The start of a message that would not name the trigger otherwise.
+_for_requests(id, job) := sprintf("For pull requests, job `%v`", [data.lib.fixes.name(id)]) if {
 	data.lib.ci.is_github(job)
-} else := sprintf("Pipeline `%v`", [data.lib.pipelines.name(job.pipeline)])
+} else := sprintf("For pull requests, pipeline `%v`", [data.lib.pipelines.name(job.pipeline)])
 
 # Artifacts
 
@@ -561,8 +562,9 @@ _image_finding(id, job, publish) := {
 	"values": ["image", data.lib.releases.reference(publish), publish.defaulted == true], "items": items,
 } if {
 	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v publishes %v%v.", [
-		_job_or_pipeline(id, job), data.lib.releases.describe(publish), _default_tag_note(publish),
+	message := sprintf("%v publishes %v%v.%v", [
+		_for_requests(id, job), data.lib.releases.describe(publish), _default_tag_note(publish),
+		_production_note(job, publish.image),
 	])
 	advice := data.lib.ci.build_only(id, job)
 	items := data.lib.items.named("image", [publish.image, publish.tag_kind])
@@ -572,14 +574,19 @@ _default_tag_note(publish) := ", which is the default tag" if publish.defaulted 
 
 _default_tag_note(publish) := "" if publish.defaulted != true
 
+_production_note(job, name) := " Production pulls its image from the same repository." if {
+	some image in job.production_images
+	image.image == name
+} else := ""
+
 _push_finding(id, job, build) := {
 	"subject": _subject(id, job), "message": message, "at": build.at, "absent": absent,
 	"fix": advice.fix, "example": advice.example,
 	"values": ["push"], "items": items,
 } if {
 	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v pushes image `%v`.", [
-		_job_or_pipeline(id, job), data.lib.releases.shown(build.image),
+	message := sprintf("%v pushes image `%v`.%v", [
+		_for_requests(id, job), data.lib.releases.shown(build.image), _production_note(job, build.image),
 	])
 	advice := data.lib.ci.build_only(id, job)
 	items := data.lib.items.named("image", [data.lib.items.image(build.image)])
@@ -591,7 +598,7 @@ _upload_finding(id, job, upload) := {
 } if {
 	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v %v%v with %v.", [
-		_job_or_pipeline(id, job), _upload_verbs[upload.what], _upload_target(upload), upload.tool,
+		_for_requests(id, job), _upload_verbs[upload.what], _upload_target(upload), upload.tool,
 	])
 	fix := _upload_fix(id, upload)
 	items := data.lib.items.named("upload", [upload.what, upload.name])
@@ -613,7 +620,7 @@ _tag_finding(id, job, creation) := {
 	"values": ["tag", creation.what], "items": items,
 } if {
 	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v creates a %v.", [_job_or_pipeline(id, job), creation.what])
+	message := sprintf("%v creates a %v.", [_for_requests(id, job), creation.what])
 	fix := _move_fix(id, "release")
 	items := data.lib.items.named("creates", [creation.what])
 }
@@ -627,7 +634,7 @@ _change_finding(id, job, touch, environment) := {
 } if {
 	absent := data.lib.pipelines.unreviewed_unless(job)
 	message := sprintf("%v changes %v with %v.", [
-		_job_or_pipeline(id, job), environment, data.lib.platforms.program(touch),
+		_for_requests(id, job), environment, data.lib.platforms.program(touch),
 	])
 	fix := _change_fix(id, job, environment)
 	items := data.lib.items.named(environment, [touch.verb, data.lib.platforms.program_name(touch)])
@@ -638,7 +645,7 @@ _staging_key_finding(id, job, touch) := {
 	"fix": _change_fix(id, job, "staging"),
 	"values": ["staging"], "items": items,
 } if {
-	message := sprintf("%v may change staging with `%v`.", [_job_or_pipeline(id, job), touch.credential])
+	message := sprintf("%v may change staging with `%v`.", [_for_requests(id, job), touch.credential])
 	items := data.lib.items.named("staging", [touch.credential])
 }
 
@@ -650,7 +657,7 @@ _secret_finding(id, job, secret) := {
 	"values": ["secret"], "items": items,
 } if {
 	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v has access to the production secret `%v`.", [_job_or_pipeline(id, job), secret.name])
+	message := sprintf("%v has access to the production secret `%v`.", [_for_requests(id, job), secret.name])
 	fix := _secret_fix(id, job, secret.name)
 	items := data.lib.items.named("secret", [secret.name])
 }
@@ -661,7 +668,7 @@ _credential_finding(id, job, credential) := {
 } if {
 	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), _doubts_about_key(credential))
 	message := sprintf("%v %v %v.%v", [
-		_job_or_pipeline(id, job), _access_verbs[credential.through == "inherit"],
+		_for_requests(id, job), _access_verbs[credential.through == "inherit"],
 		data.lib.credentials.title(credential), data.lib.credentials.origin(id, credential),
 	])
 	items := data.lib.items.named("secret", [credential.name])
@@ -676,9 +683,10 @@ _environment_finding(id, job, secrets) := {
 	"values": ["environment"], "items": items,
 } if {
 	absent := data.lib.pipelines.unreviewed_unless(job)
-	message := sprintf("%v runs code from pull requests with secrets in the production environment `%v`.", [
-		_job_or_pipeline(id, job), job.environment,
-	])
+	message := sprintf(
+		"Job `%v` runs code from pull requests with secrets in the production environment `%v`.",
+		[data.lib.fixes.name(id), job.environment],
+	)
 	fix := _environment_fix(id, job.environment)
 	items := data.lib.items.each("secret-in-the-environment", {secret.name | some secret in secrets})
 }
@@ -689,7 +697,7 @@ _all_secrets_finding(id, job, users) := {
 	"values": ["all-secrets"], "items": ["secret"],
 } if {
 	message := sprintf("%v receives all secrets, which may include those of production job `%v`.", [
-		_job_or_pipeline(id, job), regex.replace(min(users), `^[^#]*#`, ""),
+		_for_requests(id, job), regex.replace(min(users), `^[^#]*#`, ""),
 	])
 }
 
@@ -700,7 +708,7 @@ _site_finding(id, job, push) := {
 	[doubts, user, branch] := push
 	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), ["unread targets" | doubts > 0])
 	message := sprintf("%v has a token that can push to %v, which job `%v` deploys.", [
-		_job_or_pipeline(id, job), branch, regex.replace(user, `^[^#]*#`, ""),
+		_for_requests(id, job), branch, regex.replace(user, `^[^#]*#`, ""),
 	])
 	fix := _site_fix(id)
 }
@@ -711,7 +719,7 @@ _runner_finding(id, job, users, labels, doubts) := {
 } if {
 	absent := array.concat(data.lib.pipelines.unreviewed_unless(job), doubts)
 	message := sprintf("%v can run unreviewed code on runner `%v`. Job `%v` changes production from there.", [
-		_job_or_pipeline(id, job), concat(", ", input.job[min(users)].runner),
+		_for_requests(id, job), concat(", ", input.job[min(users)].runner),
 		regex.replace(min(users), `^[^#]*#`, ""),
 	])
 	fix := _runner_fix(id)
@@ -725,10 +733,11 @@ _extracted_files_finding(id, job, credential) := {
 	"fix": data.lib.credentials.withhold(id, job, credential), "items": items,
 } if {
 	absent := array.concat(data.lib.gates.undecided(job), data.lib.credentials.undecided(credential))
-	message := sprintf("%v extracts files from pull requests into its workspace, and has access to %v.%v", [
-		_job_or_pipeline(id, job), data.lib.credentials.title(credential),
-		data.lib.credentials.origin(id, credential),
-	])
+	title := data.lib.credentials.title(credential)
+	message := sprintf(
+		"Job `%v` extracts files from pull requests into its workspace, and has access to %v.%v",
+		[data.lib.fixes.name(id), title, data.lib.credentials.origin(id, credential)],
+	)
 	items := data.lib.items.named("upstream-files-with-secret", [credential.name])
 }
 

@@ -71,7 +71,9 @@ test_fail_pushes_by_default if {
 		},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` publishes `ghcr.io/my-org/my-app:latest`, which is the default tag."}
+	messages == {
+		"For pull requests, pipeline `pr` publishes `ghcr.io/my-org/my-app:latest`, which is the default tag.",
+	}
 }
 
 test_fail_pushes_a_preview if {
@@ -85,7 +87,7 @@ test_fail_pushes_a_preview if {
 test_fail_pushes_without_a_tag if {
 	doc := _with_job("pr/build", {"builds": [_build]})
 	messages := _said(doc)
-	messages == {"Pipeline `pr` pushes image `ghcr.io/my-org/my-app`."}
+	messages == {"For pull requests, pipeline `pr` pushes image `ghcr.io/my-org/my-app`."}
 }
 
 test_fail_starts_by_pushes_too if {
@@ -108,7 +110,7 @@ test_fail_creates_a_tag if {
 		{"tag_creations": [_tag]},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` creates a tag."}
+	messages == {"For pull requests, pipeline `pr` creates a tag."}
 }
 
 test_fail_deploys_to_production if {
@@ -117,7 +119,7 @@ test_fail_deploys_to_production if {
 		{"touches": [_deploy("prod", _built)]},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` changes production with `helm`."}
+	messages == {"For pull requests, pipeline `pr` changes production with `helm`."}
 }
 
 test_fail_deploys_to_stage if {
@@ -126,7 +128,7 @@ test_fail_deploys_to_stage if {
 		{"touches": [_deploy("stage", _built)]},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` changes staging with `helm`."}
+	messages == {"For pull requests, pipeline `pr` changes staging with `helm`."}
 }
 
 test_fail_holds_a_production_secret if {
@@ -135,7 +137,7 @@ test_fail_holds_a_production_secret if {
 		{"secrets": [{"name": "PROD_KUBECONFIG", "at": _at}]},
 	)
 	messages := _said(doc)
-	messages == {"Pipeline `pr` has access to the production secret `PROD_KUBECONFIG`."}
+	messages == {"For pull requests, pipeline `pr` has access to the production secret `PROD_KUBECONFIG`."}
 }
 
 test_unknown_actions_unread if {
@@ -164,13 +166,13 @@ _uploads(what, name) := _with_job("pr/build", {"uploads": [{
 }]})
 
 test_fail_publishes_a_package if {
-	_said(_uploads("package", "")) == {"Pipeline `pr` publishes a package with buildx."}
+	_said(_uploads("package", "")) == {"For pull requests, pipeline `pr` publishes a package with buildx."}
 }
 
 test_fail_writes_layers_for_others if {
 	doc := _uploads("layers", "r.io/a/b:buildcache")
 	some failure in data.controls.pipelines.pr_never_publishes.failures with input as doc
-	failure.message == "Pipeline `pr` writes to a shared build cache (`r.io/a/b:buildcache`) with buildx."
+	endswith(failure.message, "`pr` writes to a shared build cache (`r.io/a/b:buildcache`) with buildx.")
 	startswith(failure.fix, "Let job `build` only read the cache")
 }
 
@@ -212,7 +214,7 @@ test_fail_evidence_without_inputs if {
 test_fail_branch_of_a_colleague if {
 	some failure in _github(_secret("PROD_REPLICA_URL"), _request)
 	failure.subject == "o/r#ci.yml/test"
-	failure.message == "Job `test` has access to the production secret `PROD_REPLICA_URL`."
+	failure.message == "For pull requests, job `test` has access to the production secret `PROD_REPLICA_URL`."
 	startswith(failure.fix, "Remove `PROD_REPLICA_URL` from job `test` and from `env` of the workflow.")
 }
 
@@ -503,4 +505,10 @@ test_fail_deployed_branch_with_any_name if {
 	_branch_doubts("git", "site") == {[]}
 	_branch_doubts("make.py", "site") == {["unread targets"]}
 	_branch_doubts("make.py", "main") == set()
+}
+
+test_an_image_that_production_runs_is_named_so if {
+	job := {"production_images": [{"image": "r/a"}]}
+	contains(data.controls.pipelines.pr_never_publishes._production_note(job, "r/a"), "Production pulls")
+	data.controls.pipelines.pr_never_publishes._production_note(job, "r/b") == ""
 }

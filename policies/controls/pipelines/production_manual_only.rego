@@ -97,7 +97,7 @@ failures contains {
 	absent := array.concat(array.concat(_undecided(id, pipeline), _undecided_start(id, start)), sender)
 	how := _how(id, pipeline, start)
 	message := sprintf("%v can start pipeline `%v`, which changes production%v.", [
-		_cause(start), data.lib.pipelines.name(id), _unasked(pipeline),
+		data.lib.triggers.describe(start), data.lib.pipelines.name(id), _unasked(pipeline),
 	])
 	items := data.lib.items.named("started-by", [start.cause])
 }
@@ -109,7 +109,7 @@ failures contains {"subject": id, "message": message, "at": start.at, "fix": fix
 	is_string(start.cause)
 	start.cause != "manual"
 	message := sprintf("%v can start pipeline `%v`, which changes production, on the gocdnext server.", [
-		_cause(start), pipeline.name,
+		data.lib.triggers.describe(start), pipeline.name,
 	])
 	fix := "Allow only manual starts in the pipeline file, and apply it to the gocdnext server."
 	items := data.lib.items.named("started-by", [start.cause])
@@ -169,32 +169,6 @@ _undecided_start(id, start) := ["job.runs_request_code"] if {
 } else := []
 
 _production_jobs(id) := data.lib.pipelines.production_jobs(id)
-
-_cause(start) := sprintf("%v, through job `%v`,", [sender, start.sender]) if {
-	object.get(start, "sender", "") != ""
-	sender := object.get(_causes, start.sender_cause, "An event")
-} else := sprintf("Event `%v`", [start.event]) if {
-	start.cause == "event"
-} else := "A merged pull request" if {
-	start.cause == "push"
-	start.event in {"pull_request", "pull_request_target"}
-} else := _events[start.event] if {
-	_events[start.event]
-} else := object.get(_causes, start.cause, start.cause)
-
-# Events of GitHub whose cause is named after another event.
-_events := {"release": "A release", "merge_group": "The merge queue"}
-
-_causes := {
-	"push": "A push",
-	"tag": "A tag",
-	"pull_request": "A pull request",
-	"upstream": "Another pipeline",
-	"schedule": "A schedule",
-	"poll": "Polling of the repository",
-	"dispatch": "A request to the GitHub API",
-	"comment": "A comment",
-}
 
 # The fix and its example.
 _how(id, pipeline, start) := {"fix": texts[0], "example": ""} if {

@@ -134,7 +134,7 @@ failures contains {
 }
 
 # Without the starter, the remediation of the control applies.
-_fix(publication) := data.lib.starter.sign_or(publication.job, {"fix": ""}).fix
+_fix(publication) := data.lib.starter.sign_or_default(publication.job, "Push the image with a temporary tag.")
 
 _missing(publication) := "signed" if {
 	some scan in data.lib.releases.image_scans(publication.job)

@@ -105,7 +105,7 @@ failures contains {
 	scan.fails == false
 	not _is_complemented(job, scan)
 	message := data.lib.reasons.added(
-		sprintf("The scan with %v cannot reliably stop the pipeline", [scan.tool]),
+		sprintf("The scan with %v in job `%v` cannot reliably stop the pipeline", [scan.tool, job.name]),
 		scan.why,
 	)
 	advice := _exit_code(id, job, scan)
@@ -123,7 +123,9 @@ failures contains {
 	some severity in data.parameters["pipelines.scan_blocks"].severities
 	not severity in scan.severities
 	not _is_blocked_by_another(job, scan, severity)
-	message := sprintf("The scan with %v ignores vulnerabilities of severity %v.", [scan.tool, severity])
+	message := sprintf("The scan with %v in job `%v` ignores vulnerabilities of severity %v.", [
+		scan.tool, job.name, severity,
+	])
 	severities := concat(",", data.parameters["pipelines.scan_blocks"].severities)
 	advice := data.lib.ci.scan_input(id, job, scan, "severity", severities)
 	items := [sprintf("scan-with-%v: ignores-%v", [scan.tool, severity])]
@@ -137,14 +139,16 @@ failures contains {
 	some scan in job.scans
 	scan.ignores_unfixed == true
 	data.parameters["pipelines.scan_blocks"].unfixed == "judged"
-	message := sprintf("The scan with %v ignores vulnerabilities without a fix.", [scan.tool])
+	message := sprintf("The scan with %v in job `%v` ignores vulnerabilities without a fix.", [
+		scan.tool, job.name,
+	])
 	advice := data.lib.ci.scan_input(id, job, scan, "ignore-unfixed", "false")
 	items := [sprintf("scan-with-%v: ignores-unfixed", [scan.tool])]
 }
 
 failures contains {
 	"subject": id, "message": message, "at": scan.at, "absent": absent,
-	"fix": data.lib.starter.sign_or(job, {"fix": ""}).fix,
+	"fix": data.lib.starter.sign_or_default(job, "Scan the digest that was built."),
 	"values": ["target", scan.tool, scan.target.kind], "items": items,
 } if {
 	some id, job in _jobs

@@ -107,7 +107,7 @@ test_fail_exit_code_of_zero if {
 		},
 	)
 	messages := _said(doc)
-	messages == {"The scan with trivy cannot reliably stop the pipeline: exit-code is 0."}
+	messages == {"The scan with trivy in job `trivy-image` cannot reliably stop the pipeline: exit-code is 0."}
 }
 
 test_fail_secret_scan_that_cannot_fail if {
@@ -131,7 +131,7 @@ test_fail_critical_only if {
 		{"scans": [object.union(_scan, {"severities": ["CRITICAL"]})]},
 	)
 	messages := _said(doc)
-	messages == {"The scan with trivy ignores vulnerabilities of severity HIGH."}
+	messages == {"The scan with trivy in job `trivy-image` ignores vulnerabilities of severity HIGH."}
 }
 
 test_fail_by_tag if {
@@ -215,7 +215,9 @@ test_fail_unfixed_must_be_judged if {
 	doc := _sound
 	strict := {"pipelines.scan_blocks": {"severities": [], "unfixed": "judged"}}
 	found := data.controls.pipelines.scan_blocks.failures with input as doc with data.parameters as strict
-	{failure.message | some failure in found} == {"The scan with trivy ignores vulnerabilities without a fix."}
+	{failure.message | some failure in found} == {
+		"The scan with trivy in job `trivy-image` ignores vulnerabilities without a fix.",
+	}
 }
 
 test_fail_action_without_exit_code if {

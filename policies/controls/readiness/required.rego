@@ -39,7 +39,7 @@
 #   frameworks:
 #     soc2-tsc-2017-2022: [CC8.1]
 #   remediation: >-
-#     Run `auditor explain SERVICE`, and remove the cause of the mark.
+#     Fix the findings of the service for this prerequisite. To list them, run `auditor explain SERVICE`.
 #   examples:
 #     passes: |
 #       #      2 people  signatures  digests  migrations  rollouts  SBOM
@@ -70,7 +70,9 @@ failures contains {
 	state := _states[cell.mark]
 	column := object.get({"attestations": "SBOM"}, cell.prerequisite, cell.prerequisite)
 	message := sprintf("`%v` %v the prerequisite %v. %v", [cell.service, state.text, column, cell.reason])
-	fix := sprintf("Run `auditor explain %v`, and remove the cause of the mark for %v.", [cell.service, column])
+	fix := sprintf("Fix the findings about %v. To list them, run `auditor explain %v`.", [
+		column, cell.service,
+	])
 }
 
 failures contains {
@@ -78,7 +80,9 @@ failures contains {
 	"items": [], "absent": ["unread service"], "values": ["unmatched"],
 } if {
 	some id, pattern in _unmatched
-	message := sprintf("No service matches `%v`, which `readiness.required` lists in auditor.yaml.", [pattern])
+	message := sprintf("No service matches `%v`, which `readiness.required` lists in auditor.yaml.", [
+		pattern,
+	])
 }
 
 _correct_name := "Use a name from the table of services, or add the repository of the service to `sources`."

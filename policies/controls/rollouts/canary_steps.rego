@@ -137,7 +137,7 @@ failures contains {
 	advice := data.lib.rollout_fixes.steps(rollout)
 }
 
-_repair(rollout, defect) := data.lib.starter.enforce if {
+_repair(rollout, defect) := data.lib.starter.enforce("Set the Deployment to 0 replicas.") if {
 	defect.cause == "kept_deployment"
 } else := data.lib.rollout_fixes.advised(rollout, _labels, data.lib.examples.workloads.labels) if {
 	defect.cause == "labels"

@@ -114,5 +114,5 @@ test_fail_full_promotion_has_its_own_fix if {
 test_fail_a_kept_deployment_stops_in_step_3 if {
 	doc := _document({"defects": [{"message": "It keeps its Pods.", "cause": "kept_deployment", "at": _at}]})
 	some failure in data.controls.rollouts.canary_steps.failures with input as doc
-	failure.fix == data.lib.starter.enforce.fix
+	endswith(failure.fix, "--starter 3`.")
 }

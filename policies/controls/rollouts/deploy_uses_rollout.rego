@@ -92,15 +92,15 @@ failures contains {
 	object.driven == false
 	not _is_switched_off(deployed.release, input.chart[id])
 	advice := data.lib.deployment_fixes.add(input.chart[id], object.name)
-	message := sprintf("The chart renders Deployment `%v`, which no Rollout or Canary manages.", [
-		data.lib.workloads.shown(object.name),
+	message := sprintf("The chart renders %v, which no Rollout or Canary manages.", [
+		data.lib.workloads.title("Deployment", object.name),
 	])
 	items := data.lib.items.named("Deployment", [object.name])
 }
 
 failures contains {
 	"subject": deployed.job, "message": message, "at": at,
-	"fix": _pass, "example": _option(need), "items": items,
+	"fix": _pass(need), "example": _option(need), "items": items,
 } if {
 	some deployed in _deployed
 	some id in _charts(deployed.release)
@@ -114,7 +114,7 @@ failures contains {
 
 failures contains {
 	"subject": deployed.job, "message": message, "at": at,
-	"fix": _pass, "example": _option(switch), "items": data.lib.items.named("value", [key]),
+	"fix": _pass(switch), "example": _option(switch), "items": data.lib.items.named("value", [key]),
 } if {
 	some deployed in _deployed
 	some id in _charts(deployed.release)
@@ -152,7 +152,9 @@ _is_switched_off(release, chart) if {
 	count(_omitted(release, chart) | _contradicted(release, chart)) > 0
 }
 
-_pass := "Add the following option to the command that deploys the chart. Remove conflicting options."
+_pass(need) := sprintf("Add `%v` to the deployment of the chart. Remove conflicting options.", [
+	_option(need),
+])
 
 _option(need) := sprintf("--set %v", [need]) if contains(need, "=")
 

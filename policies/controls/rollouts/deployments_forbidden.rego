@@ -119,13 +119,13 @@ _unblock(refusal) := "Exclude its name, or replace the policy with this one for 
 } else := "Exclude the Deployment from the policy by name."
 
 # The starter's ban would reject the Deployments that Flagger creates.
-_advice(refusal) := data.lib.starter.enforce if {
+_advice(refusal) := data.lib.starter.enforce(_start(refusal)) if {
 	is_array(refusal.spared)
 	not strings.any_suffix_match(refusal.spared, "-primary")
 } else := {"fix": _fix(refusal), "example": _policy(refusal)}
 
 # The remediation of the control applies if the evidence lacks these fields.
-_fix(refusal) := concat("", [_start(refusal), " for Kyverno 1.17 or newer.", _later(refusal)]) if {
+_fix(refusal) := concat("", [_start(refusal), _version, _later(refusal)]) if {
 	_policy(refusal) != ""
 } else := concat(" ", [
 	"Add an admission policy that rejects Deployments of first-party images.",
@@ -135,10 +135,11 @@ _fix(refusal) := concat("", [_start(refusal), " for Kyverno 1.17 or newer.", _la
 	is_array(refusal.own_images)
 } else := ""
 
-_start(refusal) := "Correct the existing policy, or add the following one" if {
-	is_array(refusal.near_misses)
-	count(refusal.near_misses) > 0
-} else := "Add the following policy"
+_start(refusal) := data.lib.admission.edit(miss.at, "the policy", refusal.namespace, "Deployments") if {
+	miss := refusal.near_misses[0]
+} else := sprintf("Add an admission policy that rejects Deployments in namespace `%v`.", [refusal.namespace])
+
+_version := " The example needs Kyverno 1.17 or newer."
 
 _later(refusal) := " First, give each first-party Deployment that it excludes a Canary." if {
 	count(refusal.spared) > count(refusal.driven)

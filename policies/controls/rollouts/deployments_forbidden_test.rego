@@ -47,7 +47,7 @@ test_fail_example_excludes_the_deployments_of_flagger if {
 
 test_fail_fix_without_flagger_is_the_starter if {
 	some failure in _failures(["CREATE"], {"driven": [], "spared": ["a"], "own_images": ["r/o/"]})
-	[failure.fix, failure.example] == [data.lib.starter.enforce.fix, ""]
+	[endswith(failure.fix, "--starter 3`."), failure.example] == [true, ""]
 }
 
 test_fail_example_without_known_images_rejects_all if {
@@ -70,7 +70,7 @@ test_fail_blocked_deployment_is_no_safeguard if {
 }
 
 test_fail_fix_corrects_only_a_policy_that_exists if {
-	every start, misses in {"Add the": [], "Correct the": [{"message": "m", "at": _at}]} {
+	every start, misses in {"Add an admission": [], "Change this setting": [{"message": "m", "at": _at}]} {
 		fields := {"driven": ["a-primary"], "spared": ["a-primary"], "own_images": [], "near_misses": misses}
 		some failure in _failures(["CREATE"], fields)
 		startswith(failure.fix, start)

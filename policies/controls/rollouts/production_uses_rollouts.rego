@@ -63,8 +63,8 @@ failures contains {
 	some id, object in _deployments
 	object.rolled_out == "at_once"
 	advice := data.lib.deployment_fixes.add(_owners[id], object.name)
-	message := sprintf("No Rollout or Canary manages Deployment `%v`.", [
-		data.lib.workloads.shown(object.name),
+	message := sprintf("No Rollout or Canary manages %v.", [
+		data.lib.workloads.title("Deployment", object.name),
 	])
 	items := data.lib.items.named("Deployment", [object.name])
 }

@@ -399,9 +399,11 @@ _unread_rollback(test, deployment) := ["unread rollbacks"] if {
 
 # For a deployment without a smoke test
 
-_advice(deployment) := data.lib.starter.roll_out if {
+_advice(deployment) := _with_starter if {
 	_has_starter(deployment)
 } else := {"fix": _fix(deployment), "example": _example(deployment)}
+
+_with_starter := data.lib.starter.roll_out("Test the service after the rollout, and roll back on failure.")
 
 # The starter has a smoke test only for gocdnext.
 _has_starter(deployment) if {
@@ -475,7 +477,7 @@ _test_fix(test, deployment) := _save_version_fix if {
 	test.smoke.rolls_back == false
 } else := "Also call the service before the rollback: `curl -fsS --retry 5 --retry-all-errors URL`." if {
 	test.smoke.possible == true
-} else := data.lib.starter.roll_out.fix if {
+} else := _with_starter.fix if {
 	_has_starter(deployment)
 } else := ""
 

@@ -581,7 +581,7 @@ _absent_wait(job) := ["job.touches.verb", "job.after", "job.smokes"] if {
 
 # --- Fixes ---
 
-_advice(deployment) := data.lib.starter.roll_out if {
+_advice(deployment) := data.lib.starter.roll_out("Add a Rollout to the chart, and wait for it.") if {
 	data.lib.starter.adds_rollouts(input.job[deployment.job], deployment.touch)
 } else := {"fix": _fix(deployment, _example(deployment)), "example": _example(deployment)}
 
@@ -652,7 +652,9 @@ _flagger_fix(start, name, touch) := concat(" ", [
 	"Set `IMAGE` to the deployed image with its digest. The timeout must be longer than the analysis.",
 ]) if {
 	namespace := [sprintf(" -n %v", [touch.namespace]) | not touch.namespace in {"", null}]
-	primary := sprintf("deploy/%v-primary%v", [{true: "NAME", false: name}[name == ""], concat("", namespace)])
+	primary := sprintf("deploy/%v-primary%v", [
+		{true: "NAME", false: name}[name == ""], concat("", namespace),
+	])
 }
 
 _helm_wait_note(touch) := concat("", [" ", data.lib.rollout_fixes.no_wait]) if {

@@ -22,13 +22,13 @@ test_fail_digests_escape if {
 	some failure in data.controls.signatures.admission_policy.failures with input as doc
 	failure.subject == _id
 	failure.absent == ["admission_policy.kind", "verify_rule.rule"]
-	endswith(failure.message, " if they are referenced by digest, for example `ghcr.io/my-org/a@sha256:0`.")
+	endswith(failure.message, " if they are referenced by digest.")
 }
 
 test_fail_says_which_rule_falls_short if {
 	doc := _document("ghcr.io/my-org/a:b", "", [_miss])
 	messages := {f.message | some f in data.controls.signatures.admission_policy.failures} with input as doc
-	"Rule `signed` in ClusterPolicy `signed` is not sufficient: its action is Audit." in messages
+	"Rule `signed` in ClusterPolicy `signed` admits unverified images: its action is Audit." in messages
 	count(messages) == 2
 }
 
@@ -69,7 +69,7 @@ test_fail_nothing_verifies_anything if {
 	coverage := object.union(_document("a:a", "a@sha256:0", []).admission_coverage[_id], {"pattern": "*"})
 	doc := {"admission_coverage": {_id: coverage}}
 	messages := {f.message | some f in data.controls.signatures.admission_policy.failures} with input as doc
-	messages == {"Images can be deployed to namespace `prod` without a valid signature, for example `a:a`."}
+	messages == {"Images can be deployed to namespace `prod` without a valid signature."}
 }
 
 test_fail_names_what_escapes_by_tag_and_by_digest_once if {
@@ -77,5 +77,5 @@ test_fail_names_what_escapes_by_tag_and_by_digest_once if {
 	messages := {f.message | some f in data.controls.signatures.admission_policy.failures} with input as doc
 	some message in messages
 	startswith(message, "Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without ")
-	endswith(message, ", for example `a/b:0`.")
+	endswith(message, " a valid signature.")
 }

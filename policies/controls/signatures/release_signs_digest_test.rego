@@ -247,7 +247,7 @@ test_not_applicable_nothing_pushed if {
 test_fail_fix_is_the_starter if {
 	doc := _with_job("release/cosign-sign", {"signs": []})
 	some failure in data.controls.signatures.release_signs_digest.failures with input as doc
-	[failure.fix, failure.example] == [data.lib.starter.sign.fix, ""]
+	[failure.fix, failure.example] == [data.lib.starter.sign("Sign the digest of each image.").fix, ""]
 }
 
 test_fail_fix_of_an_image_built_elsewhere_is_the_remediation if {

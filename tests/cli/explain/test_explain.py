@@ -34,7 +34,7 @@ def test_finding_has_all_details(explain):
         *(" ".join(finding["message"].split()) for finding in row["findings"]),
         "prod-cluster/signatures.yaml:9",
         "▸ 9 │",
-        "Fix: Correct the existing policy, or replace it. These images have different signers",
+        "Fix: Remove the entry of `validationFailureActionOverrides` in ClusterPolicy `require-cosign-signature`",
         "Evaluated: 3 resources",
         "Result ID: ",
     ):

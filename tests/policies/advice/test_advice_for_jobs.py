@@ -76,7 +76,7 @@ def test_the_settings_for_a_matrix_name_no_unused_environment(tmp_path):
     deploy = step("flyctl deploy --app ${{ matrix.app }}", "FLY_API_TOKEN")
     write(tmp_path, {"ship": job(deploy, strategy={"matrix": {"app": ["shop-staging", "shop-prod"]}})})
     text = advice(tmp_path, "duties.production_gated")
-    assert "Add environment `${{ matrix.app }}`" in text
+    assert "Add one environment per target to job `ship`" in text
     assert "Environments > production" not in text
     assert "NAME stands for each production value" in text
 
@@ -176,10 +176,8 @@ STAGES = {"staging": {"to": "staging"}, "production": {"to": "production"}}
 def test_a_called_job_takes_its_environment_from_an_input(tmp_path, calls, environment):
     write_shared(tmp_path, calls)
     (finding,) = findings(tmp_path, "duties.production_gated")
-    start = (
-        "Declare input `github-environment`, pass it from each caller, then add" if "github-" in environment else "Add"
-    )
-    assert finding.fix.startswith(f"{start} environment `{environment}`")
+    assert finding.fix.startswith("Add one environment per target" if "$" in environment else "Add environment `prod")
+    assert ("Declare input `github-environment`" in finding.fix) == ("github-environment" in environment)
     assert finding.example.endswith(f"environment: {environment}")
     assert ("workflow_call:" in finding.example) == ("github-environment" in environment)
 

@@ -29,11 +29,11 @@ def test_an_address_includes_its_expressions():
     assert ADDRESS.findall(f"$(curl {address} ${{{{ inputs.options }}}})") == [address]
 
 
-def test_a_selected_secret_is_quoted_as_written(tmp_path):
+def test_a_selected_secret_is_no_part_of_the_name_of_an_image(tmp_path):
     image = "${{ secrets[vars.REGISTRY] }}/shop:latest"
     script = f"docker build -t {image} .\ndocker push {image}\nkubectl -n production set image deploy/a a={image}"
     texts = report_texts(tmp_path, step(script, "KUBECONFIG"))
-    assert "secrets[vars.REGISTRY]" in texts
+    assert "`*/shop" in texts
     assert "${{ * }}" not in texts
 
 

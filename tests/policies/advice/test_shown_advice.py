@@ -77,6 +77,9 @@ def test_a_path_names_the_job_that_restores_the_cache(tmp_path: Path) -> None:
     write(tmp_path, {"lint": lint, "build": build, "deploy": job(download, FLY, needs="build", environment="prod")})
     (service,) = auditing.audit(tmp_path).services.values()
     assert any("the cache of `actions/setup-node` in job `build`" in path.summary for path in service.paths)
+    methods = [path.method for path in service.paths if path.method and "the cache of" in path.summary]
+    assert methods
+    assert all(method.endswith(", through the cache of `actions/setup-node`") for method in methods)
 
 
 def test_an_assumption_names_the_action_that_sends_the_request(tmp_path: Path) -> None:

@@ -34,7 +34,7 @@ def test_steps_of_composite_actions_keep_their_id(tmp_path):
     (tmp_path / "push").mkdir()
     (tmp_path / "push/action.yml").write_text(json.dumps({"runs": {"using": "composite", "steps": steps}}))
     write(tmp_path, {"go": job({"uses": "actions/checkout@v4"}, {"uses": "./push"})}, {"push": {"tags": ["v*"]}})
-    assert "`${{ steps.login.outputs.registry }}/app`" in messages(tmp_path, "signatures.release_signs_digest")[0]
+    assert "`*/app`" in messages(tmp_path, "signatures.release_signs_digest")[0]
     assert messages(tmp_path, "rollouts.stage_first") == []  # the project only publishes its image
 
 

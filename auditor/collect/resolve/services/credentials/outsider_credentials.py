@@ -137,6 +137,7 @@ class OutsiderCredentials:
                         name=f"`{name_job(job)}` uses {describe(use)}",
                         action=write.action,
                         expression=write.use.input.name,
+                        cache=describe(write.through) if write.through else "",
                         actor="outsider",
                         fix=write.fix,
                         entered=write.use.input.entered or write.use.input.at,

@@ -179,6 +179,7 @@ def add_input_paths(
             name=_describe_input(write, own) + detail,
             action=write.action,
             expression=write.use.input.name,
+            cache=describe(write.through) if write.through else "",
             actor=write.actor,
             origin=write.use.input.origin,
             fix=fix or _choose_fix(write, own),

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from auditor.analysis.people.permissions import Unread
 from auditor.analysis.scope.declared import on_production
+from auditor.analysis.shown_names import show_names
 from auditor.analysis.tools.loading import has_trait
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs import third_parties
@@ -67,7 +68,7 @@ def list_publishers(use: Use) -> Iterator[Write]:
     ):
         is_tag = False  # the tool cannot deploy a digest, and a waiver does not change the number of people
         text = _limit_publishers(title if "/" in use.input.name else "the image", name, publishers, use)
-    fix = use.fix(text, "digests.deploy_by_digest" if is_tag else "")
+    fix = use.fix(show_names(text, use.repository.name), "digests.deploy_by_digest" if is_tag else "")
     action = f"publish{{es}} {title} from a new branch"
     if use.input.origin != "registry":
         action = f"publish{{es}} an image from a new branch, and start{{s}} a run with it as `{name_of(use)}`"
