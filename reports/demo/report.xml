@@ -1,15 +1,15 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="auditor my-org: Failed: 94 failed, 34 unknown, 1 waived, 525 passed, 17 not applicable. 108 of 119 controls evaluated." tests="683" failures="94" errors="34">
   <testsuite name="Image signatures" tests="57" failures="8" errors="0" skipped="1" timestamp="2026-11-24T14:30:00">
-    <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
-kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod`.
-auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature, for example `ghcr.io/my-org/a:a`.
+    <testcase classname="signatures.admission_policy" name="production/prod|ghcr.io/my-org/* (implementation)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` admits unverified images: an override changes its failure action to Audit in namespace `prod`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature." type="critical">Unsigned images can be deployed to production
+kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` admits unverified images: an override changes its failure action to Audit in namespace `prod`.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod` without a valid signature.
 How to fix it: Apply prod-cluster/signatures.yaml again. The cluster has a different version of ClusterPolicy require-cosign-signature.</failure></testcase>
-    <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`." type="critical">Unsigned images can be deployed to production
-prod-cluster/signatures.yaml:9: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`.
-kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` is not sufficient: an override changes its failure action to Audit in namespace `prod-shop`.
-auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature, for example `ghcr.io/my-org/a:a`.
-How to fix it: Correct the existing policy, or replace it. These images have different signers, and one policy would let each of them sign all images. List each image in `scope.production.images` instead of this pattern. Then run the audit again to get one policy for each image.</failure></testcase>
+    <testcase classname="signatures.admission_policy" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Unsigned images can be deployed to production. Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` admits unverified images: an override changes its failure action to Audit in namespace `prod-shop`. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature." type="critical">Unsigned images can be deployed to production
+prod-cluster/signatures.yaml:9: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` admits unverified images: an override changes its failure action to Audit in namespace `prod-shop`.
+kubectl get clusterpolicy require-cosign-signature: Rule `verify-image-signature` in ClusterPolicy `require-cosign-signature` admits unverified images: an override changes its failure action to Audit in namespace `prod-shop`.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without a valid signature.
+How to fix it: Remove the entry of `validationFailureActionOverrides` in ClusterPolicy `require-cosign-signature`, so that namespace `prod-shop` rejects unverified images. List each image in `scope.production.images` instead of this pattern. These images have different signers, and one policy would let each of them sign all images. Then run the audit again to get one policy for each image.</failure></testcase>
     <testcase classname="signatures.running_images_signed" name="organization/image/ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf (implementation)"><failure message="A production image is not signed by a trusted signer. A signature of `ghcr.io/my-org/shop:v1.4.0` does not count: it was not created by a trusted signer." type="critical">A production image is not signed by a trusted signer
 cosign download signature ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf: A signature of `ghcr.io/my-org/shop:v1.4.0` does not count: it was not created by a trusted signer.
 How to fix it: If your release did not build the image, find its origin and replace the image. Otherwise, sign it with `cosign sign --key cosign.key ghcr.io/my-org/shop@sha256:a5d20211f223515b4182da4a83b98fc0a6a35e5b6375a3853a8f266bb317e9bf`.</failure></testcase>
@@ -37,8 +37,8 @@ for a limited time, add a waiver.
         requested_by: ana
         approved_by: ben
         expires: 2027-01-31</failure></testcase>
-    <testcase classname="signatures.release_signs_digest" name="my-org/mail#release.yml/build (design)"><failure message="An admission policy rejects your releases. The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-cosign-signature` trusts only keys for the signature, but `cosign` signs without a key. See `kubernetes://production/apis/kyverno.io/v1/clusterpolicies?limit=500:205`." type="high">An admission policy rejects your releases
-my-org/mail/.github/workflows/release.yml:34: The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-cosign-signature` trusts only keys for the signature, but `cosign` signs without a key. See `kubernetes://production/apis/kyverno.io/v1/clusterpolicies?limit=500:205`.
+    <testcase classname="signatures.release_signs_digest" name="my-org/mail#release.yml/build (design)"><failure message="An admission policy rejects your releases. The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-cosign-signature` trusts only keys for the signature, but `cosign` signs without a key. See `ClusterPolicy/require-cosign-signature`." type="high">An admission policy rejects your releases
+my-org/mail/.github/workflows/release.yml:34: The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-cosign-signature` trusts only keys for the signature, but `cosign` signs without a key. See `ClusterPolicy/require-cosign-signature`.
 How to fix it: Trust the pipeline's identity in the policy, or use cosign with `--key`.</failure></testcase>
     <testcase classname="signatures.release_signs_digest" name="my-org/shop#main (design)"><failure message="A released image can lack a reliable signature. The pipeline pushes `ghcr.io/my-org/shop`, but no job signs it." type="high">A released image can lack a reliable signature
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job signs it.
@@ -152,8 +152,8 @@ How to fix it: Deploy each image by its own digest. Set it in place of the tag. 
           upgrade --install FILL_IN_SERVICE charts/FILL_IN_SERVICE
           --namespace FILL_IN_NAMESPACE
           --set image.digest=${{ needs.FILL_IN_JOB.outputs.digest }}</failure></testcase>
-    <testcase classname="digests.chart_renders_digest" name="my-org/shop/charts/shop (design)"><failure message="A production Helm chart can deploy the wrong image. Container `proxy` in Rollout/shop uses `docker.io/envoyproxy/envoy` without a digest." type="high">A production Helm chart can deploy the wrong image
-my-org/shop/charts/shop/templates/rollout.yaml:40: Container `proxy` in Rollout/shop uses `docker.io/envoyproxy/envoy` without a digest.
+    <testcase classname="digests.chart_renders_digest" name="my-org/shop/charts/shop (design)"><failure message="A production Helm chart can deploy the wrong image. Container `proxy` in Rollout `shop` uses `docker.io/envoyproxy/envoy` without a digest." type="high">A production Helm chart can deploy the wrong image
+my-org/shop/charts/shop/templates/rollout.yaml:40: Container `proxy` in Rollout `shop` uses `docker.io/envoyproxy/envoy` without a digest.
 How to fix it: Add the digest of the image. To find it, run `crane digest docker.io/envoyproxy/envoy:v1.31.0`.
 
     image: docker.io/envoyproxy/envoy:v1.31.0@FILL_IN_DIGEST</failure></testcase>
@@ -558,12 +558,12 @@ kubectl get rollout shop -n prod-shop: The first step of Rollout `shop` receives
 How to fix it: Lower the weight of the first step to 25% or less.</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#main/deploy-preview (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/main.yaml:40: Job `deploy-preview` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add the following option to the command that deploys the chart. Remove conflicting options.
+How to fix it: Add `--set rollout.enabled=true` to the deployment of the chart. Remove conflicting options.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deploy_uses_rollout" name="my-org/shop#prod/deploy-prod (design)"><failure message="A production deployment bypasses progressive delivery. Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout." type="high">A production deployment bypasses progressive delivery
 my-org/shop/.gocdnext/prod.yaml:53: Job `deploy-prod` does not pass `rollout.enabled=true`, so the chart renders no Rollout.
-How to fix it: Add the following option to the command that deploys the chart. Remove conflicting options.
+How to fix it: Add `--set rollout.enabled=true` to the deployment of the chart. Remove conflicting options.
 
     --set rollout.enabled=true</failure></testcase>
     <testcase classname="rollouts.deployments_forbidden" name="production/prod#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod`. No admission policy rejects every Deployment in namespace `prod` (operations: CREATE and UPDATE)." type="high">Plain Deployments can bypass progressive delivery
@@ -573,13 +573,13 @@ How to fix it: Apply prod-cluster/rollouts.yaml. It defines ClusterPolicy rollou
     <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (design)"><failure message="Plain Deployments can bypass progressive delivery. Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override changes its failure action to Audit in namespace `prod-shop`. No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE)." type="high">Plain Deployments can bypass progressive delivery
 prod-cluster/rollouts.yaml:8: Rule `no-deployments` in ClusterPolicy `rollouts-only` does not reject every Deployment: an override changes its failure action to Audit in namespace `prod-shop`.
 auditor.yaml:7: No admission policy rejects every Deployment in namespace `prod-shop` (operations: CREATE and UPDATE).
-How to fix it: To enforce the policies, and let only Rollouts run Pods, run `auditor init --starter 3`.</failure></testcase>
+How to fix it: Remove the entry of `validationFailureActionOverrides` in the policy, so that namespace `prod-shop` rejects Deployments. To enforce the policies, and let only Rollouts run Pods, run `auditor init --starter 3`.</failure></testcase>
     <testcase classname="rollouts.deployments_forbidden" name="production/prod-shop#Deployment (implementation)"><failure message="Plain Deployments can bypass progressive delivery. ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`." type="high">Plain Deployments can bypass progressive delivery
 kubectl get validatingpolicies.policies.kyverno.io -A: ValidatingPolicy `orders-rollouts-only` does not reject every Deployment: its `namespaceSelector` does not select namespace `prod-shop`.
-How to fix it: To enforce the policies, and let only Rollouts run Pods, run `auditor init --starter 3`.</failure></testcase>
+How to fix it: Widen `namespaceSelector` in the policy, so that namespace `prod-shop` rejects Deployments. To enforce the policies, and let only Rollouts run Pods, run `auditor init --starter 3`.</failure></testcase>
     <testcase classname="rollouts.production_uses_rollouts" name="production/prod/Deployment/pay-debug (implementation)"><failure message="A faulty release can reach all users of a service at once. No Rollout or Canary manages Deployment `pay-debug`." type="high">A faulty release can reach all users of a service at once
 kubectl get deployment pay-debug -n prod: No Rollout or Canary manages Deployment `pay-debug`.
-How to fix it: To release in steps, with an analysis of each step, run `auditor init --starter 2`.</failure></testcase>
+How to fix it: Add a Rollout that takes over the Pods of the Deployment. To release in steps, with an analysis of each step, run `auditor init --starter 2`.</failure></testcase>
     <testcase classname="rollouts.smoke_and_rollback" name="my-org/shop#main/deploy-preview (design)"><failure message="A broken release can stay in production or go unnoticed. Job `deploy-preview` deploys to production, and no smoke test follows." type="high">A broken release can stay in production or go unnoticed
 my-org/shop/.gocdnext/main.yaml:40: Job `deploy-preview` deploys to production, and no smoke test follows.
 How to fix it: Add a job that tests the service after the rollout. If the test fails, roll back the deployment and exit with an error in the same script.
@@ -733,11 +733,11 @@ service. For a complete workflow, run `auditor explain release-workflow deploy`.
     <testcase classname="rollouts.stage_first" name="my-org/pay#release (design)"/>
   </testsuite>
   <testsuite name="SBOM and provenance" tests="42" failures="13" errors="0" skipped="0" timestamp="2026-11-24T14:30:00">
-    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`." type="high">Images without a trusted SBOM or provenance can be deployed
-prod-cluster/attestations.yaml:62: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
-kubectl get clusterpolicy require-attestations: Rule `shop` in ClusterPolicy `require-attestations` is not sufficient: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
-auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance, for example `ghcr.io/my-org/a:a`.
-How to fix it: Correct the existing policy, or replace it. These images have different signers, and one policy would let each of them sign all images. List each image in `scope.production.images` instead of this pattern. Then run the audit again to get one policy for each image.</failure></testcase>
+    <testcase classname="attestations.admission_requires" name="production/prod-shop|ghcr.io/my-org/* (design)"><failure message="Images without a trusted SBOM or provenance can be deployed. Rule `shop` in ClusterPolicy `require-attestations` admits unverified images: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted. Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance." type="high">Images without a trusted SBOM or provenance can be deployed
+prod-cluster/attestations.yaml:62: Rule `shop` in ClusterPolicy `require-attestations` admits unverified images: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
+kubectl get clusterpolicy require-attestations: Rule `shop` in ClusterPolicy `require-attestations` admits unverified images: its attestation https://slsa.dev/provenance/v1 has no `attestors`, so any signer is accepted.
+auditor.yaml:9: Images that match `ghcr.io/my-org/*` can be deployed to namespace `prod-shop` without signed SLSA provenance.
+How to fix it: Require the SBOM and the provenance with `attestors` in ClusterPolicy `require-attestations`, so that namespace `prod-shop` rejects unverified images. List each image in `scope.production.images` instead of this pattern. These images have different signers, and one policy would let each of them sign all images. Then run the audit again to get one policy for each image.</failure></testcase>
     <testcase classname="attestations.builder_pinned" name="production/ClusterPolicy/require-attestations#shop/attestation 2 (design)"><failure message="Images from untrusted builders can be deployed to production. ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || &#x27;https://gocdnext.example.com/builders/gocdnext-agent&#x27;` has a default value, so it also accepts provenance that names no builder." type="high">Images from untrusted builders can be deployed to production
 prod-cluster/attestations.yaml:65: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` has a default value, so it also accepts provenance that names no builder.
 kubectl get clusterpolicy require-attestations: ClusterPolicy `require-attestations` does not limit provenance to one builder: `runDetails.builder.id || 'https://gocdnext.example.com/builders/gocdnext-agent'` has a default value, so it also accepts provenance that names no builder.
@@ -777,8 +777,8 @@ the image.
 
     promote:
       needs: [build, trivy-image, cosign-sign, attest-sbom, attest-slsa]</failure></testcase>
-    <testcase classname="attestations.provenance_attested" name="my-org/mail#release.yml/build (design)"><failure message="An admission policy rejects your releases. The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the provenance, but `actions/attest` signs without a key. See `kubernetes://production/apis/kyverno.io/v1/clusterpolicies?limit=500:57`." type="high">An admission policy rejects your releases
-my-org/mail/.github/workflows/release.yml:49: The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the provenance, but `actions/attest` signs without a key. See `kubernetes://production/apis/kyverno.io/v1/clusterpolicies?limit=500:57`.
+    <testcase classname="attestations.provenance_attested" name="my-org/mail#release.yml/build (design)"><failure message="An admission policy rejects your releases. The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the provenance, but `actions/attest` signs without a key. See `ClusterPolicy/require-attestations`." type="high">An admission policy rejects your releases
+my-org/mail/.github/workflows/release.yml:49: The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the provenance, but `actions/attest` signs without a key. See `ClusterPolicy/require-attestations`.
 How to fix it: Trust the pipeline's identity in the policy, or use cosign with `--key`.</failure></testcase>
     <testcase classname="attestations.provenance_attested" name="my-org/shop#main (design)"><failure message="A released image can lack usable SLSA provenance. The pipeline pushes `ghcr.io/my-org/shop`, but no job attests SLSA provenance for it." type="high">A released image can lack usable SLSA provenance
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job attests SLSA provenance for it.
@@ -875,8 +875,8 @@ How to fix it: In the release pipeline, attest the SBOM and then the provenance.
 an SBOM to an image that is already running, use `cosign attest --key cosign.key --type cyclonedx
 --predicate sbom.cdx.json IMAGE@DIGEST`. Do not add provenance to such an image: provenance that is
 created after the build proves nothing.</failure></testcase>
-    <testcase classname="attestations.sbom_attested" name="my-org/mail#release.yml/build (design)"><failure message="An admission policy rejects your releases. The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the SBOM, but `actions/attest` signs without a key. See `kubernetes://production/apis/kyverno.io/v1/clusterpolicies?limit=500:41`." type="high">An admission policy rejects your releases
-my-org/mail/.github/workflows/release.yml:43: The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the SBOM, but `actions/attest` signs without a key. See `kubernetes://production/apis/kyverno.io/v1/clusterpolicies?limit=500:41`.
+    <testcase classname="attestations.sbom_attested" name="my-org/mail#release.yml/build (design)"><failure message="An admission policy rejects your releases. The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the SBOM, but `actions/attest` signs without a key. See `ClusterPolicy/require-attestations`." type="high">An admission policy rejects your releases
+my-org/mail/.github/workflows/release.yml:43: The cluster rejects each release of `ghcr.io/my-org/mail`. ClusterPolicy `require-attestations` trusts only keys for the SBOM, but `actions/attest` signs without a key. See `ClusterPolicy/require-attestations`.
 How to fix it: Trust the pipeline's identity in the policy, or use cosign with `--key`.</failure></testcase>
     <testcase classname="attestations.sbom_attested" name="my-org/shop#main (design)"><failure message="A released image can lack a reliable SBOM. The pipeline pushes `ghcr.io/my-org/shop`, but no job attests an SBOM for it." type="high">A released image can lack a reliable SBOM
 my-org/shop/.gocdnext/main.yaml:26: The pipeline pushes `ghcr.io/my-org/shop`, but no job attests an SBOM for it.
@@ -1024,15 +1024,15 @@ How to fix it: Set `required: 2` in `approve-release-manager`, because one perso
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#main/deploy-preview (design)"><failure message="A multi-purpose pipeline can change production. The main branch pipeline runs production job `deploy-preview`." type="critical">A multi-purpose pipeline can change production
 my-org/shop/.gocdnext/main.yaml:33: The main branch pipeline runs production job `deploy-preview`.
 How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
-    <testcase classname="duties.production_gated" name="my-org/mail#deploy.yml/deploy (design)"><failure message="Production can be changed without an approval. Job `deploy` can start without job `approve`." type="critical">Production can be changed without an approval
-my-org/mail/.github/workflows/deploy.yml:27: Job `deploy` can start without job `approve`.
+    <testcase classname="duties.production_gated" name="my-org/mail#deploy.yml/deploy (design)"><failure message="Production can be changed without an approval. Job `deploy` can start without job `approve`, so a manual run can change production." type="critical">Production can be changed without an approval
+my-org/mail/.github/workflows/deploy.yml:27: Job `deploy` can start without job `approve`, so a manual run can change production.
 How to fix it: Add environment `production` to job `deploy`, so that this job waits for the approval.
 
     jobs:
       deploy:
         environment: production</failure></testcase>
-    <testcase classname="duties.production_gated" name="my-org/shop#main/deploy-preview (design)"><failure message="Production can be changed without an approval. Job `deploy-preview` does not wait for an approval." type="critical">Production can be changed without an approval
-my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` does not wait for an approval.
+    <testcase classname="duties.production_gated" name="my-org/shop#main/deploy-preview (design)"><failure message="Production can be changed without an approval. Job `deploy-preview` does not wait for an approval, so a push can change production." type="critical">Production can be changed without an approval
+my-org/shop/.gocdnext/main.yaml:33: Job `deploy-preview` does not wait for an approval, so a push can change production.
 How to fix it: In `deploy-preview`, replace `PROD_KUBECONFIG` with non-production credentials. The job deploys only to `shop-preview`. It counts as a production job because its credentials also give access to production.</failure></testcase>
     <testcase classname="duties.bypasses_explained" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="Branch protection was bypassed without a documented reason. Branch protection was bypassed on 2026-11-03 by example-ada." type="high">Branch protection was bypassed without a documented reason
 https://github.example.com/my-org/shop/rules/insights: Branch protection was bypassed on 2026-11-03 by example-ada.
@@ -1058,7 +1058,7 @@ How to fix it: Review commit `60908a6aef0a`. If the bypass was necessary, add a 
         expires: 2027-06-30</failure></testcase>
     <testcase classname="duties.changes_reviewed" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="A change was merged without independent approval of its final version. Pull request 7 was merged without an approval." type="high">A change was merged without independent approval of its final version
 https://github.example.com/my-org/shop/pulls?q=is:merged: Pull request 7 was merged without an approval.
-How to fix it: Have pull request 7 reviewed now, and record the result with `auditor waive`. To prevent this in the future, see `branches.approvals_required`.
+How to fix it: Have pull request 7 reviewed now. Record the result with `auditor waive`. To prevent this in the future, see `branches.approvals_required`.
 
     waivers:
       - control: duties.changes_reviewed
@@ -1102,7 +1102,7 @@ https://github.example.com/my-org/shop/settings/environments: Environment `prod`
 How to fix it: Under Settings &gt; Environments of my-org/shop, delete the environment or add its missing rules.</failure></testcase>
     <testcase classname="duties.no_direct_pushes" name="my-org/shop@main/60908a6aef0a (operation)"><failure message="A change was pushed directly to a production branch. Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by example-ada." type="high">A change was pushed directly to a production branch
 https://github.example.com/my-org/shop/activity: Commit 60908a6 was pushed directly to a production branch on 2026-11-12 by example-ada.
-How to fix it: Have commit 60908a6 reviewed now, and record the result with `auditor waive`. To prevent this in the future, see `branches.pull_request_required`.
+How to fix it: Have commit 60908a6 reviewed now. Record the result with `auditor waive`. To prevent this in the future, see `branches.pull_request_required`.
 
     waivers:
       - control: duties.no_direct_pushes
@@ -1111,12 +1111,12 @@ How to fix it: Have commit 60908a6 reviewed now, and record the result with `aud
         requested_by: REQUESTER
         approved_by: APPROVER
         expires: 2027-06-30</failure></testcase>
-    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"><failure message="Anyone on GitHub can change production. Anyone on GitHub can change production. Anyone on GitHub controls the value of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="high">Anyone on GitHub can change production
-my-org/mail/.github/workflows/preview.yml:17: Anyone on GitHub can change production. Anyone on GitHub controls the value of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
+    <testcase classname="duties.two_people_at_least" name="my-org/mail (design)"><failure message="Anyone on GitHub can change production. Anyone on GitHub can deploy `mail`, by writing a comment. Anyone on GitHub controls the value of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="high">Anyone on GitHub can change production
+my-org/mail/.github/workflows/preview.yml:17: Anyone on GitHub can deploy `mail`, by writing a comment. Anyone on GitHub controls the value of `github.event.comment.body`. Job `preview.yml/preview` uses `github.event.comment.body` as a command, and has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
 How to fix it: Pass `github.event.comment.body` in `env`, and use only quoted arguments, such as "$VALUE". After this fix, a change needs 2 people.</failure><system-out>Questions: my-org/mail#trust-policy, my-org#apps, my-org/mail#steps.</system-out></testcase>
-    <testcase classname="duties.two_people_at_least" name="my-org/shop (design)"><failure message="One person can bring unreviewed code to production. 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate." type="high">One person can bring unreviewed code to production
-my-org/shop/.gocdnext/main.yaml:33: 1 person is enough to change production, but 2 are required. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate.
-How to fix it: Move the secret `ROBOT_TOKEN` of my-org/shop to an environment that only production branches can use. Set `environment` in the jobs that need it. `translations.yml/propose` can then not run for branch `translations`. Do not allow an administrator to bypass the rules of `main`. After these 2 fixes, no confirmed path needs fewer than 2 people. The next audit names the evidence that is still missing for a pass.</failure><system-out>Questions: organization#gocdnext/server, my-org#apps, my-org/shop#image-tags, my-org/shop#machine-accounts, my-org/shop#third-party-images.</system-out></testcase>
+    <testcase classname="duties.two_people_at_least" name="my-org/shop (design)"><failure message="One person can bring unreviewed code to production. `example-ada` can deploy `shop` alone, by skipping the review as an administrator. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate." type="high">One person can bring unreviewed code to production
+my-org/shop/.gocdnext/main.yaml:33: `example-ada` can deploy `shop` alone, by skipping the review as an administrator. An administrator bypasses the rules of `main` to add a change without a review, and `main/deploy-preview` runs without an approval gate.
+How to fix it: Do not allow an administrator to bypass the rules of `main`. Move the secret `ROBOT_TOKEN` of my-org/shop to an environment that only production branches can use. Set `environment` in the jobs that need it. `translations.yml/propose` can then not run for branch `translations`. After these 2 fixes, no confirmed path needs fewer than 2 people. The next audit names the evidence that is still missing for a pass.</failure><system-out>Questions: organization#gocdnext/server, my-org#apps, my-org/shop#image-tags, my-org/shop#machine-accounts, my-org/shop#third-party-images.</system-out></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/deploy-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
 my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys).</error><system-out>Questions: my-org/shop/.gocdnext/prod.yaml#unread-file.</system-out></testcase>
     <testcase classname="duties.only_production_pipeline_deploys" name="my-org/shop#prod/migrate-prod (design)"><error message="unknown: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlier version may still be active. Correct line 18 first (pipelines.honoured_keys)." type="unknown">Only dedicated production pipelines change production
@@ -1335,13 +1335,13 @@ example with `git push origin --delete BRANCH`. To delete branches automatically
     <testcase classname="branches.tags_restricted" name="my-org/site (implementation)"><skipped message="not applicable">not applicable</skipped></testcase>
   </testsuite>
   <testsuite name="Pipelines" tests="69" failures="9" errors="2" skipped="3" timestamp="2026-11-24T14:30:00">
-    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential. Job `preview` lets people without write access inject commands through `github.event.comment.body`. The job has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
-my-org/mail/.github/workflows/preview.yml:17: Job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential.
+    <testcase classname="pipelines.pr_never_publishes" name="my-org/mail#preview.yml/preview (design)"><failure message="People without write access can use the secrets or token of a workflow. For pull requests, job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential. Job `preview` lets people without write access inject commands through `github.event.comment.body`. The job has the role `prod-deployer@my-prod.iam.gserviceaccount.com`." type="critical">People without write access can use the secrets or token of a workflow
+my-org/mail/.github/workflows/preview.yml:17: For pull requests, job `preview` has access to the role `prod-deployer@my-prod.iam.gserviceaccount.com`. Production job `deploy.yml/deploy` has the same credential.
 my-org/mail/.github/workflows/preview.yml:18: Job `preview` lets people without write access inject commands through `github.event.comment.body`. The job has the role `prod-deployer@my-prod.iam.gserviceaccount.com`.
 How to fix it: Give job `preview.yml/preview` a separate role that cannot change production. In the trust policy of `prod-deployer@my-prod.iam.gserviceaccount.com`, accept only production jobs.
 How to fix it: Pass the text in `env`, and use it only as a quoted argument, such as `"$TEXT"`, or as `process.env.TEXT`. Do not pass it to `eval`. Write it to `GITHUB_ENV` only with a random delimiter.</failure></testcase>
-    <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`." type="critical">Unreviewed code can publish, deploy or use production secrets
-my-org/shop/.gocdnext/pr.yaml:55: Pipeline `pr` publishes `ghcr.io/my-org/shop:pr-${CI_PULL_REQUEST_KEY}`.
+    <testcase classname="pipelines.pr_never_publishes" name="my-org/shop#pr (design)"><failure message="Unreviewed code can publish, deploy or use production secrets. For pull requests, pipeline `pr` publishes `ghcr.io/my-org/shop:pr-*`. Production pulls its image from the same repository." type="critical">Unreviewed code can publish, deploy or use production secrets
+my-org/shop/.gocdnext/pr.yaml:55: For pull requests, pipeline `pr` publishes `ghcr.io/my-org/shop:pr-*`. Production pulls its image from the same repository.
 How to fix it: In job `build`, set `push` to `false`.
 
     jobs:
@@ -1352,14 +1352,13 @@ How to fix it: In job `build`, set `push` to `false`.
 my-org/shop/.gocdnext/prod.yaml:18: The file is rejected by gocdnext. Job "approve-release-manager": unknown key `exclude_pr_author` in `approval`.
 my-org/shop/.gocdnext/prod.yaml:38: The setting does not work as written. Job "preflight": `tag` cannot match any run of "release", because that pipeline does not run for tags.
 my-org/shop/.gocdnext/prod.yaml:40: The setting does not work as written. Plugin check-pipeline-run has no input `require-digest-match`, so this key is ignored.
-How to fix it: If the setting refers to something that is missing, such as a job in `needs`, add the missing item.
-Otherwise, use a supported setting. If the file cannot be parsed, correct it at the location of the
-finding.
+How to fix it: Use a supported setting, or add what the setting refers to, such as a job in `needs`. If the file cannot
+be parsed, correct it at the location of the finding.
 
     sources:
       gocdnext: {path: .gocdnext, version: "0.93"}</failure></testcase>
-    <testcase classname="pipelines.main_green_before_tag" name="my-org/shop#release (design)"><failure message="An untested or failing commit can be released. The check also accepts runs with status `canceled`." type="high">An untested or failing commit can be released
-my-org/shop/.gocdnext/release.yaml:32: The check also accepts runs with status `canceled`.
+    <testcase classname="pipelines.main_green_before_tag" name="my-org/shop#release (design)"><failure message="An untested or failing commit can be released. An untested commit can be released. The check also accepts runs with status `canceled`." type="high">An untested or failing commit can be released
+my-org/shop/.gocdnext/release.yaml:32: An untested commit can be released. The check also accepts runs with status `canceled`.
 How to fix it: Before `create-tag`, verify that pipeline `main` succeeded for the commit of this run.
 
     jobs:
@@ -1406,8 +1405,8 @@ the release tag.
         with:
           source: ghcr.io/my-org/my-app@${{ needs.build.outputs.digest }}
           target: ghcr.io/my-org/my-app:${TAG}</failure></testcase>
-    <testcase classname="pipelines.scan_blocks" name="my-org/shop#pr/trivy-fs (design)"><failure message="Security scans can miss problems or fail to block them. The scan with trivy cannot reliably stop the pipeline: the exit code for findings is 0." type="high">Security scans can miss problems or fail to block them
-my-org/shop/.gocdnext/pr.yaml:29: The scan with trivy cannot reliably stop the pipeline: the exit code for findings is 0.
+    <testcase classname="pipelines.scan_blocks" name="my-org/shop#pr/trivy-fs (design)"><failure message="Security scans can miss problems or fail to block them. The scan with trivy in job `trivy-fs` cannot reliably stop the pipeline: the exit code for findings is 0." type="high">Security scans can miss problems or fail to block them
+my-org/shop/.gocdnext/pr.yaml:29: The scan with trivy in job `trivy-fs` cannot reliably stop the pipeline: the exit code for findings is 0.
 How to fix it: In job `trivy-fs`, set `exit-code` to `1`.
 
     jobs:
@@ -1500,8 +1499,8 @@ How to fix it: Give job `preview.yml/preview` a separate role that cannot change
     <testcase classname="credentials.scoped" name="my-org/shop#main/test#PROD_DB_URL (design)"><failure message="Unrelated jobs or pull requests can read production secrets. Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts." type="high">Unrelated jobs or pull requests can read production secrets
 my-org/shop/.gocdnext/main.yaml:12: Job `test` can read `PROD_DB_URL`, but neither changes production nor signs artifacts.
 How to fix it: Remove `PROD_DB_URL` from the `secrets` list of job `test`, or from the job's template. If a step needs the secret, move it to a job that changes production or signs artifacts. That job must not run for pull requests.</failure></testcase>
-    <testcase classname="credentials.trust_condition" name="my-org/shop/infra/trust.tf#google_service_account_iam_member.deployer (design)"><failure message="Unreviewed code can access the cloud account. More than one branch can match, because `sub` is not compared with an exact value." type="high">Unreviewed code can access the cloud account
-my-org/shop/infra/trust.tf:15: More than one branch can match, because `sub` is not compared with an exact value.
+    <testcase classname="credentials.trust_condition" name="my-org/shop/infra/trust.tf#google_service_account_iam_member.deployer (design)"><failure message="Unreviewed code can access the cloud account. More than one branch can match the trust policy, because `sub` is not compared with an exact value." type="high">Unreviewed code can access the cloud account
+my-org/shop/infra/trust.tf:15: More than one branch can match the trust policy, because `sub` is not compared with an exact value.
 How to fix it: Require the subject (`sub`) to match one branch exactly.
 
     attribute_condition = "assertion.sub == 'project:shop:pipeline:prod:ref_type:branch:ref:main'"</failure></testcase>
@@ -1642,7 +1641,7 @@ my-org/shop#prod: gocdnext rejects my-org/shop/.gocdnext/prod.yaml, so an earlie
   <testsuite name="Access" tests="3" failures="1" errors="0" skipped="2" timestamp="2026-11-24T14:30:00">
     <testcase classname="access.two_factor" name="organization/accounts/my-org (implementation)"><failure message="A stolen password is enough to use an account that can change production. 1 account that can change production in `my-org` has no second factor." type="medium">A stolen password is enough to use an account that can change production
 https://api.github.example.com/orgs/my-org:20: 1 account that can change production in `my-org` has no second factor.
-How to fix it: Run `auditor access` to list the accounts, and ask their holders to add a second factor. Then turn on
+How to fix it: Ask the holders of the accounts to add a second factor. To list them, run `auditor access`. Then turn on
 "Require two-factor authentication" under "Authentication security" in the settings of the organization.</failure></testcase>
     <testcase classname="access.leavers_removed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
     <testcase classname="access.reviewed" name="* (design)"><skipped message="not applicable">not applicable</skipped></testcase>
