@@ -55,8 +55,11 @@ def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[NotR
 
 
 def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequence[NotRead], commands: Commands) -> str:
-    first = next(iter(select_shown(report, problems)), None)
-    if first and _is_urgent(report, first):
+    failing = [each for each in problems if _fails_run(report, each)]
+    first = next(iter(select_shown(report, failing or problems)), None)
+    # A run with a baseline or a starting point fails only for what is new.
+    is_new = bool(report.known) or report.regressions is not None
+    if first and failing and (is_new or first.group <= Group.SPECIFIC):
         return f"{commands.explain} {first.number}"
     if report.exit_code == exit_codes.UNKNOWN and (question := _find_failing_question(report)):
         # The whole ID states what the question is about.
@@ -81,12 +84,9 @@ def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequenc
     return "auditor export" if report.history is not None else "auditor init --github-workflow"
 
 
-def _is_urgent(report: Report, problem: Problem) -> bool:
-    """Return whether a problem fails the run, and is new or specific."""
-    if report.exit_code != exit_codes.FAILED or SEVERITIES.index(problem.severity) < SEVERITIES.index(report.fail_on):
-        return False
-    is_new = bool(report.known) or report.regressions is not None  # such a run fails only for what is new
-    return is_new or problem.group <= Group.SPECIFIC
+def _fails_run(report: Report, problem: Problem) -> bool:
+    is_severe = SEVERITIES.index(problem.severity) >= SEVERITIES.index(report.fail_on)
+    return report.exit_code == exit_codes.FAILED and problem.enforced and is_severe
 
 
 def _find_failing_question(report: Report) -> str:

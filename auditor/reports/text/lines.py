@@ -28,8 +28,8 @@ COLORS = {
 
 _CODE = re.compile(r"`[^`]*`")
 _WORD_WITH_CODE = re.compile(r"(?<!\S)[^\s`]*`\S*`\S*")
-_SHELL_WORD = re.compile(r"""(?:--[a-z-]+ (?!-|&&))?(?:'[^']*'|"[^"]*"|\$\([^)]*\)|\S)+""")
-"""Matches a word of a command, or an option with its value."""
+_SHELL_WORD = re.compile(r"""(?:auditor |--[a-z-]+ (?!-|&&))?(?:'[^']*'|"[^"]*"|\$\([^)]*\)|\S)+""")
+"""Matches a word of a command, `auditor` with its subcommand, or an option with its value."""
 _SPACE_IN_CODE = "\u2420"
 _WRAPPER = cast("Console", None)
 """`Text.wrap` uses its console only for justified text."""

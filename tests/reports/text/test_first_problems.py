@@ -8,6 +8,7 @@ from auditor.cli import run
 from auditor.model.regressions import Regression, Regressions
 from auditor.policy.verdict import prerequisites
 from auditor.reports import html, json, markdown, text
+from auditor.reports.common.priorities import Commands
 from auditor.reports.common.problems import list_problems
 from tests import auditing
 from tests.helpers.workflows import job, step, write
@@ -101,6 +102,11 @@ def test_a_regression_is_shown_first_and_keeps_its_number():
     assert re.findall(r"(?m)^(\d)\. ", screen(report)) == ["4", "1", "2"]
     assert part(screen(report), "Next") == "auditor explain 4"
     assert "\n1. **Problem 4: Wrong b.minor.**" in markdown.render(report)
+
+
+def test_the_next_step_is_the_first_problem_that_fails_the_run():
+    report = make(("a.specific", "medium", {}), ("b.missing", "high", {"missing": True}))
+    assert part(screen(report, commands=Commands(audit="")), "Next") == "auditor explain 2"
 
 
 def test_a_guess_begins_with_its_condition_after_the_certain_problems(tmp_path):
