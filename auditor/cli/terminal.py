@@ -93,10 +93,13 @@ def explain_command() -> str:
     written = next(
         (entry.partition("=")[2] for entry in arguments.get("formats") or () if entry.startswith("json=")), ""
     )
-    if written and not written.startswith(("-", "/dev/")) and not _ends_with_job(Path(written)):
+    # A saved report does not name the folder or the configuration, which `auditor waive` then needs.
+    is_here = arguments.get("path") in (None, Path()) and not common.setting("config")
+    if is_here and written and not written.startswith(("-", "/dev/")) and not _ends_with_job(Path(written)):
         return f"auditor explain --report {shlex.quote(written)}"
     if context.info_name == "evaluate":
-        return f"auditor evaluate {shlex.quote(str(arguments['evidence']))} --format json=report.json; auditor explain --report report.json"
+        evaluate = _format_command("evaluate", [str(arguments["evidence"])])
+        return f"{evaluate} --format json=report.json; auditor explain --report report.json"
     if arguments.get("demo"):
         return _format_command("explain", ["--demo"])
     saved = ["--report", str(arguments["document"]), *_store_option(arguments)] if arguments.get("document") else []

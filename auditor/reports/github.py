@@ -24,7 +24,7 @@ from auditor.model.report import Report, Result
 from auditor.reports.common import assumptions, no_production, questions, unapplied
 from auditor.reports.common.annotations import ORDER, Annotation, annotate
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
-from auditor.reports.common.problems import Problem, list_due_problems
+from auditor.reports.common.problems import Problem, list_problems, select_due
 from auditor.reports.common.readiness import describe_custom_controls
 from auditor.reports.common.shared import (
     LEVELS,
@@ -97,7 +97,7 @@ def _without_regressions(report: Report, comparison: Comparison) -> Report:
 def _audit_commands(report: Report, shown: Counter[str]) -> str:
     """Return the commands for findings and open questions. `shown` is the number of annotations of each type that
     exist already."""
-    commands, left_out, problems = [], 0, list_due_problems(report)
+    commands, left_out, problems = [], 0, select_due(report, list_problems(report))
     if report.comparison is not None:
         report = _without_regressions(report, report.comparison)
         remaining = {result.key for result in report.results}

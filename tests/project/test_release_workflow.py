@@ -62,7 +62,7 @@ def test_the_story_of_the_demo(report):
         "my-org/pay",
         "my-org/site",
     }
-    assert people["my-org/mail"].findings[0].message.startswith("Anyone on GitHub can deploy `mail`, by writing")
+    assert people["my-org/mail"].findings[0].message.startswith("Anyone on GitHub can change production.")
     assert [prerequisite.status for prerequisite in report.prerequisites.values()] == ["fail"] * 5
 
 

@@ -42,7 +42,7 @@ def describe_method(path: Path, solution: Solution) -> str:
 
 def _add_cache(method: str, used: JobInput | None) -> str:
     """Return a method that names its cache. Without it, the action would seem to have no effect on production."""
-    return f"{method}, through {used.cache}" if used and used.cache not in method else method
+    return f"{method}, through {used.cache}" if used and used.cache and used.cache not in method else method
 
 
 def _describe_input(used: JobInput) -> str:

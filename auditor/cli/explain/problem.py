@@ -58,18 +58,21 @@ def _describe_details(
 
 def _list_commands(report: Report, problem: Problem, width: int, *, is_whole: bool) -> Iterator[Line]:
     """Yield the last two parts. Their commands contain the ID of the problem, because numbers change."""
-    options = terminal.explain_command().removeprefix("auditor explain").replace(" --demo", "")
+    target, options = problem.id, terminal.explain_command().removeprefix("auditor explain")
+    if options.startswith(" --demo"):  # only a problem of your own audit can be accepted
+        target, options = "NUMBER", ""
     # Only the waiver can use a saved audit. The baseline needs a new one.
     waived, options = (f" {format_options(report.saved_as)}", "") if report.saved_as else (options, options)
-    yield from lines.command("Accept", f"auditor waive {problem.id}{waived} {TERMS}", width)
+    yield from lines.command("Accept", f"auditor waive {target}{waived} {TERMS}", width)
     if is_whole:
-        yield from lines.command("Or", f"auditor baseline --problem {problem.id}{options}", width)
+        yield from lines.command("Or", f"auditor baseline --problem {target}{options}", width)
     yield from lines.command("Next", _choose_next(problem), width)
 
 
 def _choose_next(problem: Problem) -> str:
     """Return the command for the plan that has steps of a problem, or else for the next audit. Only the plan has the
     order of the steps, and states what prevents them, such as GitHub's subscription."""
+    explain = terminal.explain_command()
     if any(edit.steps for edit in list_edits(problem)):
-        return f"{terminal.explain_command()} {shlex.quote(one_line(problem.service))}"
-    return terminal.audit_command() or "auditor audit"
+        return f"{explain} {shlex.quote(one_line(problem.service))}"
+    return terminal.audit_command() or ("auditor audit --demo" if explain.endswith(" --demo") else "auditor audit")

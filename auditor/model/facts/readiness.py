@@ -13,7 +13,7 @@ KnownMark = Literal["pass", "fail", "partial", "not_applicable"]
 
 class ServiceMark(Fact, frozen=True, kw_only=True):
     """The mark of one service for one prerequisite. A possible service also has these facts, but without marks. A
-    possible service is another row of the table with a `?`, an entry of `Not listed`, or a repository whose deployments
+    possible service is another row of the table with a `?`, an entry of `Not read`, or a repository whose deployments
     were not read.
 
     ID: `REPOSITORY#readiness/NAME/PREREQUISITE`, with the name of the service's entry, or else the last part of its image

@@ -114,7 +114,7 @@ def _count_people(report: Report, rows: list[services.Row]) -> Answer:
     requirement = f"You require {required}{process}."
     if who := _outsider(first):
         same = [row for row in rows if _outsider(row) == who]
-        detail = f"You require {services.describe_people(required)}{process}." if requirement else ""
+        detail = f"You require {services.describe_people(required)}{process}."
         others = [row for row in rows if 0 < row.service.most < required and _outsider(row) != who]
         if what := _share_of(report, others).without(_share_of(report, same)).describe_as_others():
             detail = f"{services.describe_who(max(row.service.most for row in others))} can change {what}. {detail}"
@@ -135,7 +135,7 @@ def _count_people(report: Report, rows: list[services.Row]) -> Answer:
         return qualify(Answer("unknown", headline, "unknown", detail), same)
     number = f"at least {services.describe_people(least)}"
     if any(r.control == PEOPLE_CONTROL and r.status in ("unknown", "error") for r in report.results):
-        detail = f"{requirement} Not everything could be read, so other paths can exist.".lstrip()
+        detail = f"{requirement} Not everything could be read, so other paths can exist."
         headline = one_line(add_exception(f"The evaluated paths to production need {number}", confirmed))
         return qualify(Answer("unknown", headline, number, detail), rows)
     how = " through Git" if any(row.service.deployed_by for row in rows) else ""

@@ -4,13 +4,13 @@ from collections.abc import Sequence
 
 from auditor.model.comparison import FAILING
 from auditor.model.report import Report
-from auditor.reports.common import changes, regressions, services, view
+from auditor.reports.common import changes, regressions, same_fix, services, view
 from auditor.reports.common.answer import totals
-from auditor.reports.common.problems import Problem, count_problems
+from auditor.reports.common.problems import Problem, count_problems, select_due
 from auditor.reports.common.readiness import readiness_of
 from auditor.reports.common.readiness.counts import list_services
 from auditor.reports.common.unapplied import count_invalid_waivers
-from auditor.reports.common.words import one_line
+from auditor.reports.common.words import KNOWN, one_line
 from auditor.words import inflect, shorten_list
 
 
@@ -24,7 +24,7 @@ def describe_services(report: Report) -> str:
         return f"none found in {where}"
     guessed = {row.name for row in services.rows(report) if row.result.assumed_jobs}
     assumed = sum(bool(row.assumed) or row.counted in guessed for row in rows)
-    note = f" · {assumed:,} assumed to be production" if assumed else ""
+    note = f" · {assumed:,} assumed" if assumed else ""
     return f"{sum(row.ready for row in rows):,} of {len(rows):,} ready in {where}{note}"
 
 
@@ -32,10 +32,13 @@ def describe_problems(report: Report, problems: Sequence[Problem], shown: int = 
     """Return `3 of 131 (-v shows all) · 2 accepted · exit code 1`. `shown`: the limit of a short format."""
     count, numbers, invalid = count_problems(problems), totals(report), count_invalid_waivers(report)
     total = f"{shown} of {count:,} (-v shows all)" if 0 < shown < count else f"{count:,}" if count else "none"
+    due = len(select_due(report, problems))
+    accepted = [result for result in report.results if result.status in ("waived", KNOWN)]
     others = {
-        "accepted": numbers.existing + numbers.waived,
+        "accepted": len(same_fix.group(report, accepted)) if accepted else 0,
         inflect(invalid, "invalid waiver"): invalid,
-        "postponed": len(problems) - count,
+        "as advice": due - count,
+        "postponed": len(problems) - due,
         inflect(numbers.errors, "error"): numbers.errors,
         "imported": sum(len(run.findings) for run in report.imported),
     }

@@ -8,6 +8,7 @@ from auditor.analysis import saved_commands
 from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.regressions import select_severe
+from auditor.analysis.scope.declared import matches_any
 from auditor.model import exit_codes
 from auditor.model.control import SEVERITIES
 from auditor.model.report import NotRead, Report, Result, needs_unconfigured_source
@@ -30,6 +31,14 @@ class Commands(NamedTuple):
     explain: str = "auditor explain"
     audit: str = "auditor audit"
     """Empty if the sources cannot change, as for a saved report or recorded responses."""
+
+    @classmethod
+    def of(cls, report: Report) -> Commands:
+        """Return the commands for a report in a file, with the options that the report itself shows."""
+        contexts = report.scope.running.contexts if report.scope.running else []
+        words = [*(("--context", name) for name in contexts), *(("--control", glob) for glob in report.only)]
+        options = "".join(f" {shlex.join(pair)}" for pair in words)
+        return cls(f"auditor explain{options}", f"auditor audit{options}")
 
 
 def rank(report: Report, results: Iterable[Result] | None = None) -> list[Problem]:
@@ -100,7 +109,8 @@ def _find_failing_question(report: Report) -> str:
 
 
 def _causes_exit_code_3(report: Report, result: Result) -> bool:
-    is_open = result.status == "unknown" and result.enforced and result.control not in report.allow_unknown
+    is_accepted = result.confirmed_by or matches_any(report.allow_unknown, result.control)
+    is_open = result.status == "unknown" and result.enforced and not is_accepted
     is_severe = SEVERITIES.index(report.controls[result.control].severity) >= SEVERITIES.index(report.fail_on)
     return is_open and is_severe and not needs_unconfigured_source(result, report.gaps)
 

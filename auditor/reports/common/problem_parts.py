@@ -35,7 +35,7 @@ _LIST = re.compile(r"`[^`]*`(?:,| and)? ?")
 _EVENTS = re.compile(r" \([^/]*\)")
 _PLACES = re.compile(r" \(here and in [\d,]+ more places?\)")
 _ONE_JOB = re.compile(r"jobs:\n(  [\w-]+:)((?:\n    .*)+)\n?")
-_SENTENCE_START = re.compile(r"(?<=\.)\s+(?=[A-Z])")
+_SENTENCE_START = re.compile(r"(?<=\.)\s+(?=[A-Z`])")
 _THIRD_PARTY = "An action's owner can change production"
 """Why a finding of low severity is among the first."""
 
@@ -51,7 +51,7 @@ class Group(IntEnum):
     MISSING = 3
     """A safeguard is absent altogether. The table of services already shows most of these."""
     MINOR = 4
-    """The severity is low."""
+    """The severity is low, or only another environment than production is affected."""
     GUESS = 5
     """The problem exists only if an assumed job deploys production."""
 

@@ -33,7 +33,7 @@ from auditor.reports.common.problem_parts import Group, Names, Problem, join_par
 from auditor.reports.common.problem_plans import MatchedPlan, match_plans
 from auditor.reports.common.tiers import Tiers
 
-__all__ = ["Problem", "count_problems", "list_due_problems", "list_lines", "list_problems"]
+__all__ = ["Problem", "count_problems", "list_lines", "list_problems", "select_due"]
 
 _Weight = tuple[object, ...]
 """The sort key of a finding from `Tiers.weigh`. Its first item is the position of the tier."""
@@ -63,13 +63,13 @@ def list_problems(report: Report, results: Iterable[Result] | None = None) -> li
     return _build_problems(report, failed)
 
 
-def list_due_problems(report: Report) -> list[Problem]:
+def select_due(report: Report, problems: Iterable[Problem]) -> list[Problem]:
     """Return the problems without those of the prerequisites that the configuration postpones.
 
     The remaining problems keep their numbers.
     """
     omitted_controls = find_omitted_controls(report)
-    return [problem for problem in list_problems(report) if not omitted_controls.issuperset(problem.controls)]
+    return [problem for problem in problems if not omitted_controls.issuperset(problem.controls)]
 
 
 def count_problems(problems: Iterable[Problem]) -> int:
@@ -204,8 +204,9 @@ class _Order:
         for (urgency, severity, _), problem in ordered:
             problem.group = urgency.group
             control, at = self._report.controls[problem.result.control], problem.finding.at
-            # For example, a policy that requires signatures would block releases until their pipeline signs them.
-            must_wait = any((urgency, earlier) in failing for earlier in control.fix_after or ())
+            # For example, a new policy that requires signatures would block releases until their pipeline signs them.
+            waits_for = control.fix_after or () if problem.group == Group.MISSING else ()
+            must_wait = any((urgency, earlier) in failing for earlier in waits_for)
             traits = {(at.source, at.line), problem.message}
             repeats_family = control.family in seen and problem.group != Group.PATH
             ranked.append(((urgency, must_wait, not seen.isdisjoint(traits), severity, repeats_family), problem))
@@ -217,7 +218,7 @@ class _Order:
             return Group.GUESS
         if part.tier in ("unreviewed", "outsider") or part.result.key in self._first_steps or part.is_whole_plan:
             return Group.PATH
-        if part.severity == "low":
+        if part.severity == "low" or part.tier == "other_stage":
             return Group.MINOR
         return Group.MISSING if part.finding.missing and not part.steps else Group.SPECIFIC
 
@@ -244,10 +245,11 @@ class _Order:
 def _move_available_fix_first(problems: list[Problem]) -> None:
     """Move the first problem that needs no upgrade of the GitHub plan (the subscription) to the top.
 
-    Advice never moves above an enforced problem.
+    Advice and guesses never move above other problems.
     """
     for index, problem in enumerate(problems):
-        if problem.enforced == problems[0].enforced and not is_missing(problem.plan_limit):
+        is_comparable = (problem.enforced, problem.is_guess) == (problems[0].enforced, problems[0].is_guess)
+        if is_comparable and not is_missing(problem.plan_limit):
             problems.insert(0, problems.pop(index))
             return
 

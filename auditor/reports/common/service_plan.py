@@ -46,15 +46,6 @@ class Step(Struct, frozen=True):
         return one_line(f"Change {self.fixes[0].target}.") if self.details else self.instructions[0]
 
     @property
-    def summary(self) -> str:
-        """Return the step as one instruction, for a place without its details."""
-        types = [{each.type for each in fix.settings or () if not each.is_implied} for fix in self.fixes]
-        if not self.details or any(each != {"bypass"} for each in types):
-            return self.title
-        actors = dict.fromkeys(actor for each in self.settings if not each.is_implied for actor in each.values)
-        return one_line(f"Do not allow {join_quoted(actors, ' or ')} to bypass {self.fixes[0].target}.")
-
-    @property
     def details(self) -> list[str]:
         """Return the instructions that the title does not contain."""
         return self.instructions if self.instructions[1:] and not self.moves else []

@@ -57,6 +57,10 @@ def _list_failed(report: Report) -> Iterator[NotRead]:
             failed.setdefault(f"a part of {_name_server(report, gap)}", gap)
     for what, gap in failed.items():
         yield NotRead(what=what, how=FAILED, instruction=one_line(sentences([gap.reason, gap.hint])))
+    broken = (report.sources.get(gap.source) for gap in report.gaps if gap.code == "file.unreadable")
+    if files := sorted({one_line(source.uri) for source in broken if source and source.kind == "file"}):
+        what = plural(len(files), "file") if files[1:] else files[0].rpartition("/")[2]
+        yield NotRead(what=what, how="unreadable", instruction=f"Correct {shorten_list(files)}.")
     if any(gap.topic and is_about_role(gap.topic.part_of or "") for gap in report.gaps if gap.kind == "workload"):
         instruction = "Services can be missing, because the account cannot list all resource types."
         yield NotRead(what="some workloads", how="not permitted", instruction=instruction)
@@ -102,7 +106,8 @@ def _list_sources(report: Report) -> Iterator[NotRead]:
     # Without manifests, nothing shows that the team has a cluster, so the next step does not ask for one.
     may_have_cluster = bool(view.list_clusters(report)) or not has_repository
     has_unknown = any("unknown" in row.marks[1:] for row in rows)
-    is_asked = running or any(gap.kind == "cluster" and gap.origin == "live" for gap in report.gaps)
+    is_read = running or any(each.kind == "live" and each.collector == "kubernetes" for each in report.sources.values())
+    is_asked = is_read or any(gap.kind == "cluster" and gap.origin == "live" for gap in report.gaps)
     if not is_asked and (may_have_cluster or has_unknown):
         yield NotRead(
             what="a cluster",
@@ -136,7 +141,7 @@ def _list_left_out(report: Report) -> Iterator[NotRead]:
     if report.no_production is not None:
         yield NotRead(what="production", how="set scope.production", instruction=no_production.sentence(report))
     for each in readiness_of(report).unlisted or ():
-        yield NotRead(what=f"`{one_line(each.name)}`", instruction=one_line(each.reason))
+        yield NotRead(what=f"what `{one_line(each.name)}` deploys", instruction=one_line(each.reason))
     if left_out := describe_left_out(report.scope):
         names = [one_line(name) for name in report.scope.running.other_stages] if report.scope.running else []
         what = f"{inflect(len(names), 'namespace')} {shorten_list(names, _MOST_NAMES)}" if names else "some images"

@@ -98,7 +98,8 @@ def pieces(report: Report) -> Iterator[str]:
     controls = pages.control_sections(report)
     service_rows = services.rows(report)
     entries = question_list.list_entries(report)
-    problems, all_problems, unread = fixes.arrange(report), list_problems(report), list_unread(report)
+    all_problems, unread = list_problems(report), list_unread(report)
+    problems = fixes.arrange(report, all_problems)
     table = ReadinessTable(report, service_rows, problems.of_result)
     affected = AffectedRows(report, [line.row for line in table.lines])
     page = _environment(report).get_template("page.html.j2")
@@ -134,7 +135,7 @@ def pieces(report: Report) -> Iterator[str]:
         problems=problems,
         problem_heading=headings.describe_problems(report, all_problems),
         unread=unread,
-        next_command=find_next(report, all_problems, unread, Commands()),
+        next_command=find_next(report, all_problems, unread, Commands.of(report)),
         ready=table,
         views=list(service_views.list_views(report, table.lines, service_rows, affected.containers)),
         groups_of=affected.format_groups,

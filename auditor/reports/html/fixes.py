@@ -8,7 +8,7 @@ from auditor.model.control import Key
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import outline, priorities, repeated, shared
-from auditor.reports.common.problems import Problem, count_problems, list_due_problems
+from auditor.reports.common.problems import Problem, count_problems, select_due
 from auditor.reports.html import pages
 from auditor.words import plural
 
@@ -54,11 +54,11 @@ class Problems(NamedTuple):
         return plural(count, "more problem") + (f" and {advice:,} as advice" if advice else "")
 
 
-def arrange(report: Report) -> Problems:
+def arrange(report: Report, ranked: list[Problem]) -> Problems:
     """Return the problems in their order, after regressions. The visible ones extend to the last that is critical or
     a step of a plan, within the rows of a table. The others are loaded on demand.
     They include those that repeat a finding in many repositories, because the view of a service needs its own."""
-    problems = list_due_problems(report)
+    problems = select_due(report, ranked)
     outlines = outline.outline(report, problems)
     listed = [each.problem for each in outlines]
     distinct = {each.number for each in listed}

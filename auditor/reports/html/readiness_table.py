@@ -55,7 +55,6 @@ class ReadinessTable:
         self.assumptions = questions.count_basis(report, [row.name for row in rows if row.is_met])[0]
         self.postponed = readiness.describe_postponed(table)
         self.custom_controls = readiness.describe_custom_controls(report)
-        self.unlisted = readiness.describe_unlisted(table, 3)
 
     def count_marks(self) -> Iterator[list[tuple[Mark, int]]]:
         """Yield for each column the number of rows with each mark, the worst first."""

@@ -12,7 +12,7 @@ from auditor.model.record import group_by
 from auditor.model.report import NotRead, Report, Result
 from auditor.reports.common import assumptions, changes, outline, repeated, unapplied, unread, view
 from auditor.reports.common.presentations import Presentation
-from auditor.reports.common.problems import Problem, list_due_problems
+from auditor.reports.common.problems import Problem, list_problems, select_due
 from auditor.reports.common.question_list import TITLES, count_open, count_settled
 from auditor.reports.common.services import rows as list_rows
 from auditor.reports.common.shared import (
@@ -51,17 +51,17 @@ def render(report: Report) -> str:
     """Return the page, with at most 65,000 bytes."""
     new = changes.since_previous_run(report)
     if report.comparison is not None and new is None:
-        sections = _sections(report, list_due_problems(report), set()) if report.comparison.whole else []
+        sections = _sections(report, list_problems(report), set()) if report.comparison.whole else []
         return differences.page(report, report.comparison, sections)
     news = differences.since_previous_run(report, new) if new is not None else []
-    problems = list_due_problems(report)
+    problems = list_problems(report)
     head, shown = audit_summary.head(report, problems)
     return fit_sections(head, [*news, *_sections(report, problems, shown)])
 
 
 def _sections(report: Report, problems: list[Problem], shown: Shown) -> list[Section]:
     """Return the sections that have entries, without what the visible part shows."""
-    asked = questions.sections(report)
+    asked, problems = questions.sections(report), select_due(report, problems)
     sections = [
         _problem_section(report, "Problems", [problem for problem in problems if problem.enforced], shown),
         Section("Errors", _error_entries(report), count=report.summary.get("error", 0)),

@@ -18,7 +18,7 @@ from auditor.reports.common import (
 from auditor.reports.common.answer import answer, totals
 from auditor.reports.common.baseline import list_notices
 from auditor.reports.common.priorities import FIRST, Commands, find_next, select_shown
-from auditor.reports.common.problems import Problem, list_problems
+from auditor.reports.common.problems import Problem
 from auditor.reports.common.words import format_time
 from auditor.reports.markdown import readiness
 from auditor.reports.markdown.diagram import diagram
@@ -62,7 +62,7 @@ def head(report: Report, problems: list[Problem]) -> tuple[str, Shown]:
     if worst and path and (bypass := worst.result.accepted_bypass) and path.least >= bypass.people:
         people = accepted_bypasses.describe_number(bypass)  # the token cannot read the path of the bypass
     picture = diagram([(worst.name, people, worst.service, path)]) if worst else []
-    title = f"### Problems: {headings.describe_problems(report, list_problems(report))}"
+    title = f"### Problems: {headings.describe_problems(report, problems)}"
     closing = _closing(report, problems)
     for drawn, detailed in product((picture, []), range(FIRST, -1, -1)):
         items = [line for n, each in enumerate(entries, 1) for line in _item(report, each, n, n <= detailed)]
@@ -80,7 +80,7 @@ def _closing(report: Report, problems: list[Problem]) -> list[str]:
     entries = unread.list_unread(report)
     names = shorten_list([prose(unread.describe(entry)) for entry in entries], _MOST_UNREAD) or "nothing"
     return with_breaks(
-        [f"**Not read:** {names}", f"**Next:** {code(find_next(report, problems, entries, Commands()))}"]
+        [f"**Not read:** {names}", f"**Next:** {code(find_next(report, problems, entries, Commands.of(report)))}"]
     )
 
 

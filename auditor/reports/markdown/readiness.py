@@ -19,15 +19,14 @@ def summary(report: Report, rows: list[services.Row]) -> list[list[str]]:
     """Return the paragraphs of the visible part: the table, and a line with its notes and legend."""
     found = readiness.readiness_of(report)
     lines = list_lines(found, count_people(rows))
+    custom_controls = prose(readiness.describe_custom_controls(report))
     if not lines:
-        texts = readiness.describe_custom_controls(report), readiness.describe_unlisted(found, 1)
-        return [[prose(each)] for each in texts if each]
+        return [[custom_controls]] if custom_controls else []
     shown, more = lines[:_MOST_VISIBLE], len(lines) - _MOST_VISIBLE
     notes = [
         f"The table omits {plural(more, 'more row')}." if more > 0 else "",
         readiness.describe_postponed(found),
-        prose(readiness.describe_custom_controls(report)),
-        prose(readiness.describe_unlisted(found, 1)),
+        custom_controls,
         _legend(shown),
     ]
     return [_table(shown), [" ".join(filter(None, notes))]]

@@ -29,7 +29,7 @@ def render(report: Report) -> str:
 
 def pieces(report: Report) -> Iterator[str]:
     """Yield the report line by line."""
-    for line in lines.lay_out(_all_lines(report, WIDTH), WIDTH):
+    for line in lines.lay_out(_all_lines(report, WIDTH, Commands.of(report)), WIDTH):
         yield line.plain + "\n"
 
 
@@ -53,7 +53,7 @@ def show(
     lines.show(first_screen.lines(report, width, commands), console, width)
 
 
-def _all_lines(report: Report, width: int, commands: Commands = _COMMANDS) -> Iterator[lines.Line]:
+def _all_lines(report: Report, width: int, commands: Commands) -> Iterator[lines.Line]:
     """Yield all details. For a comparison, yield only the differences, unless all results were requested."""
     from auditor.reports.text import differences, full
 

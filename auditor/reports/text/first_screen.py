@@ -3,6 +3,7 @@
 Each part has a fixed limit, so nothing competes for room. The complete report has the same parts without limits.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 
 from rich.cells import cell_len
@@ -11,17 +12,19 @@ from rich.text import Text
 from auditor.model.report import NotRead, Report
 from auditor.reports.common import headings, priorities
 from auditor.reports.common.priorities import FIRST, Commands
-from auditor.reports.common.problem_parts import split_sentences
 from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.unread import describe, list_unread
 from auditor.reports.text import service_table, snippet
-from auditor.reports.text.lines import EMPTY, Line, as_printed, command, elide, height, labeled, lay_out
+from auditor.reports.text.lines import EMPTY, Line, as_printed, command, elide, elide_middle, height, labeled, lay_out
 
 ROWS, COLUMNS = 33, 80
 _ROWS_OF_TEXT = 2
 """Maximum number of rows of a message, and of a fix."""
 _NOT_READ = "Not read"
 _CUT = " ..."
+_END_OF_STATEMENT = re.compile(r"\. (?=[A-Z`])|: (?=`[^`]*`\.$)")
+_NAME = re.compile(r"`[^`]*`")
+_SHORTEST_STATEMENT, _LONGEST_NAME = 45, 40
 
 
 def lines(report: Report, width: int, commands: Commands) -> list[Line]:
@@ -41,13 +44,13 @@ def lines(report: Report, width: int, commands: Commands) -> list[Line]:
     return screen if height(screen, width) <= ROWS else [line for line in screen if line is not EMPTY]
 
 
-def closing(report: Report, width: int, commands: Commands) -> Iterator[Line]:
+def closing(report: Report, problems: Sequence[Problem], width: int, commands: Commands) -> Iterator[Line]:
     """Yield the last two parts without limits."""
     unread = list_unread(report)
     yield labeled(_NOT_READ, "" if unread else "nothing")
     for entry in unread:
         yield Line(Text.assemble("- ", (describe(entry), "bold"), f". {entry.instruction}".rstrip()), 2, 2, True)
-    step = priorities.find_next(report, list_problems(report), unread, commands)
+    step = priorities.find_next(report, problems, unread, commands)
     yield from command("Next", "auditor doctor" if step.endswith(" -v") else step, width)  # these are the details
 
 
@@ -59,12 +62,23 @@ def numbered(problem: Problem, message: str, width: int) -> list[Line]:
 
 
 def _describe_problem(report: Report, problem: Problem, width: int) -> Iterator[Line]:
-    sentences = split_sentences(problem.message)
-    while sentences[1:] and numbered(problem, " ".join(sentences), width)[_ROWS_OF_TEXT:]:
-        sentences.pop()
-    yield from _limit(numbered(problem, " ".join(sentences), width), width)
+    yield from _limit(numbered(problem, _shorten(problem, width), width), width)
     yield from snippet.locate(report, problem.finding, width, others=len(problem.other_places), is_short=True)
     yield from _limit([Line(Text.assemble(("Fix: ", "bold green"), problem.short_fix), snippet.INDENT)], width)
+
+
+def _shorten(problem: Problem, width: int) -> str:
+    """Return the message without the last sentences or the quoted command for which there is no room, and then with
+    shorter names. A short beginning states too little, so it keeps what follows."""
+
+    def is_long(text: str) -> bool:
+        return bool(numbered(problem, text, width)[_ROWS_OF_TEXT:])
+
+    message = problem.message
+    for end in reversed(list(_END_OF_STATEMENT.finditer(message))):
+        if is_long(message) and end.start() >= _SHORTEST_STATEMENT:
+            message = f"{message[: end.start()]}."
+    return _NAME.sub(lambda name: elide_middle(name[0], _LONGEST_NAME), message) if is_long(message) else message
 
 
 def _limit(text: list[Line], width: int) -> list[Line]:
@@ -82,7 +96,7 @@ def _limit(text: list[Line], width: int) -> list[Line]:
 def _summarize_unread(unread: Sequence[NotRead], room: int) -> str:
     """Return as many entries as fit in one line, and the number of the others."""
     texts = [describe(entry) for entry in unread]
-    for count in range(len(texts), 0, -1):
+    for count in range(min(len(texts), room), 0, -1):
         others = [f"{len(texts) - count:,} more"] if texts[count:] else []
         if cell_len(text := ", ".join([*texts[:count], *others])) <= room:
             return text

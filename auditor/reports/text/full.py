@@ -11,7 +11,7 @@ from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import assumptions, changes, headings, repeated, shared, view
 from auditor.reports.common.priorities import Commands
-from auditor.reports.common.problems import list_due_problems, list_problems
+from auditor.reports.common.problems import list_problems, select_due
 from auditor.reports.common.questions import group_by_result
 from auditor.reports.common.readiness import readiness_of
 from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, KNOWN, one_line
@@ -36,13 +36,14 @@ type _Labels = dict[Key, list[str]]
 
 def lines(report: Report, width: int, commands: Commands) -> Iterator[Line]:
     """Yield the complete report. It begins with the four parts of the first screen."""
-    table, due = readiness_of(report), list_due_problems(report)
+    table, ranked = readiness_of(report), list_problems(report)
+    due = select_due(report, ranked)
     shown_excerpts: finding.ShownExcerpts = set()
     yield labeled("Services", headings.describe_services(report))
     yield from service_table.lines(report, width, is_whole=True)
-    yield from (EMPTY, labeled("Problems", headings.describe_problems(report, list_problems(report))))
+    yield from (EMPTY, labeled("Problems", headings.describe_problems(report, ranked)))
     yield from problems.lines(report, due, width, shown_excerpts) if due else [EMPTY]
-    yield from first_screen.closing(report, width, commands)
+    yield from first_screen.closing(report, ranked, width, commands)
     if (comparison := changes.since_previous_run(report)) is not None:
         yield from (EMPTY, *differences.since_previous_run(report, comparison))
     yield EMPTY

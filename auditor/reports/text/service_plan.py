@@ -12,7 +12,7 @@ from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import FileEdit
 from auditor.model.place import At
 from auditor.model.record import group_by
-from auditor.model.report import Finding, Report
+from auditor.model.report import Report
 from auditor.reports.common import questions, services, shared, who
 from auditor.reports.common.service_plan import Step, find_example, list_fixes, list_steps
 from auditor.reports.common.words import escape_controls, escape_line, one_line
@@ -209,12 +209,6 @@ def _locate(report: Report, at: At) -> Iterator[Line]:
     yield unbroken(shared.evidence_location(report, at), INDENT, "cyan")
     if line := read_line(report, at).strip():
         yield unbroken(f"{at.line} │ {escape_line(line)}", INDENT, "dim")
-
-
-def _list_findings(report: Report, at: At) -> Iterator[tuple[str, Finding]]:
-    return (
-        (result.control, each) for result in report.results for each in result.findings if each.at.source == at.source
-    )
 
 
 def code(text: str, indent: int = INDENT) -> Iterator[Line]:

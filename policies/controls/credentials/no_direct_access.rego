@@ -33,7 +33,7 @@
 #     nist-800-53-r5: [AC-3, CM-5]
 #     iso27001-2022: [A.8.2]
 #   remediation: |
-#     Delete the binding that the finding names, and bind the role `view` instead. The role of an existing
+#     Delete this binding, and give its subjects the role `view` instead. The role of an existing
 #     binding cannot be changed. If a program uses the account, list it in `scope.deployers` in auditor.yaml.
 #     For emergencies, you can keep one group with direct access and add a waiver for it. Add members to this
 #     group only during an incident.

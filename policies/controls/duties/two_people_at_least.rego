@@ -81,7 +81,9 @@ failures contains {
 	_too_few(service)
 	not _open(service)
 	path := service.paths[0]
-	message := sprintf("%v %v%v", [_describe(id, path, service.most), path.summary, _possibly_open(service)])
+	message := sprintf("%v to change production, but %v are required. %v%v", [
+		_enough(service.most), _minimum, path.summary, _possibly_open(service),
+	])
 }
 
 failures contains {
@@ -92,7 +94,7 @@ failures contains {
 	_open(service)
 	path := service.paths[0]
 	risk := sprintf("%v can change production", [path.outsider])
-	message := sprintf("%v can deploy `%v`%v. %v", [path.outsider, _name(id), _method(path), path.summary])
+	message := sprintf("%v. %v", [risk, path.summary])
 }
 
 # No source reads a "proven path", so this failure always gives an unknown result.
@@ -107,30 +109,6 @@ failures contains {
 		_interval(service), _minimum, _possibly_open(service),
 	])
 }
-
-_describe(id, path, most) := text if {
-	most == 1
-	text := sprintf("%v can deploy `%v` alone%v.", [_who(path), _name(id), _method(path)])
-} else := sprintf("%v people instead of %v can deploy `%v`%v.", [most, _minimum, _name(id), _method(path)])
-
-_name(id) := regex.replace(id, `^.*/`, "")
-
-_method(path) := sprintf(", by %v", [path.method]) if {
-	path.method
-} else := ""
-
-_who(path) := "A third party" if {
-	path.actor == "third_party"
-} else := concat(" or ", [sprintf("`%v`", [name]) | some name in path.alone.names]) if {
-	not path.alone.incomplete
-	path.alone.count > 0
-	path.alone.count == count(path.alone.names)
-} else := "Any writer" if {
-	path.alone.any_writer
-} else := sprintf("Any of %v people", [path.alone.count]) if {
-	not path.alone.incomplete
-	path.alone.count > 1
-} else := "One person"
 
 _open(service) if {
 	service.most == 1

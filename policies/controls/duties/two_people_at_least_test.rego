@@ -29,7 +29,7 @@ test_pass_at_least_two_people_without_a_proven_path if {
 test_fail_one_person_at_the_cheapest_path if {
 	_failures(_document(1, 1, [_fix(2, 2)]), 2) == [{
 		"subject": "o/r", "at": _job,
-		"message": "One person can deploy `r` alone. An administrator pushes.",
+		"message": "1 person is enough to change production, but 2 are required. An administrator pushes.",
 		"risk": "One person can bring unreviewed code to production",
 		"fix": "Remove the bypass. After this fix, a change needs 2 people.",
 	}]
@@ -37,23 +37,8 @@ test_fail_one_person_at_the_cheapest_path if {
 
 _with_path(path, fixes) := {"service": {"o/r": {
 	"at": _at, "least": 1, "most": 1, "fixes": fixes,
-	"paths": [object.union({"at": _job, "summary": "It runs.", "method": "pushing"}, path)],
+	"paths": [object.union({"at": _job, "summary": "It runs."}, path)],
 }}}
-
-_alone(number, names, is_any_writer) := {"alone": {
-	"count": number, "names": names, "any_writer": is_any_writer, "incomplete": number == 0,
-}}
-
-test_fail_message_begins_with_who_and_how if {
-	every who, path in {
-		"`ada` or `sam`": _alone(2, ["ada", "sam"], true), "Any writer": _alone(0, [], true),
-		"Any of 5 people": _alone(5, ["a", "b", "c"], false), "One person": _alone(0, [], false),
-		"A third party": {"actor": "third_party"},
-	} {
-		expected := sprintf("%v can deploy `r` alone, by pushing. It runs.", [who])
-		_failures(_with_path(path, []), 2)[0].message == expected
-	}
-}
 
 _edit(text, control, at) := {"text": text, "control": control, "at": at, "least": 2, "most": 2}
 
@@ -68,7 +53,7 @@ test_fail_fix_begins_with_the_edit_for_the_path if {
 
 test_fail_interval_below_the_minimum if {
 	some failure in _failures(_document(1, 2, []), 3)
-	startswith(failure.message, "2 people instead of 3 can deploy `r`.")
+	startswith(failure.message, "2 people are enough to change production, but 3 are required.")
 	failure.risk == ""
 	failure.fix == ""
 }
@@ -129,7 +114,7 @@ test_fail_outsider_with_every_minimum if {
 	every minimum in [1, 2] {
 		_failures(_with_outsider(1), minimum) == [{
 			"subject": "o/r", "at": _job, "fix": "",
-			"message": "Anyone on GitHub can deploy `r`. A title runs.",
+			"message": "Anyone on GitHub can change production. A title runs.",
 			"risk": "Anyone on GitHub can change production",
 		}]
 	}

@@ -315,10 +315,11 @@ _missing_check_finding(id, pipeline, kind) := {
 	message := sprintf("No recognized %v runs in a pull request pipeline.", [_nouns[kind]])
 }
 
+# A check that cannot block is as good as none, so the safeguard is missing.
 _non_blocking_finding(id, pipeline, check) := {
 	"subject": id, "message": message, "at": check.at,
 	"absent": array.concat(_absent_checks, _unread_scan(kind)),
-	"fix": fix, "example": example, "items": [sprintf("%v: cannot-block", [kind])],
+	"fix": fix, "example": example, "items": [sprintf("%v: cannot-block", [kind])], "missing": true,
 } if {
 	kind := check.of
 	message := data.lib.reasons.added(sprintf("%v cannot reliably block a change", [_titles[kind]]), check.why)
@@ -328,7 +329,7 @@ _non_blocking_finding(id, pipeline, check) := {
 _non_blocking_pipeline_finding(id, pipeline, check) := {
 	"subject": id, "message": message, "at": check.at, "absent": _absent_checks,
 	"fix": _must_fail_fix, "example": _example(id, check.of, pipeline),
-	"items": [sprintf("%v: cannot-block", [check.of])],
+	"items": [sprintf("%v: cannot-block", [check.of])], "missing": true,
 } if {
 	message := data.lib.reasons.added(
 		sprintf(

@@ -210,6 +210,15 @@ _is_complemented(job, scan) if {
 	[other.subject, other.finds, other.target] == [scan.subject, scan.finds, scan.target]
 }
 
+# The same for files, which the same scanner reads again.
+_is_complemented(job, scan) if {
+	scan.cause == "exit_code"
+	scan.subject != "image"
+	some other in job.scans
+	other.fails == true
+	[other.tool, other.subject, other.finds, other.target] == [scan.tool, scan.subject, scan.finds, scan.target]
+}
+
 # A scan that only writes a report, beside a run of the same scanner that fails the job.
 _is_complemented(job, scan) if {
 	scan.cause == "report_only"

@@ -249,6 +249,14 @@ test_pass_report_beside_a_blocking_scan if {
 	count(_said(_with_job("release/trivy-image", {"scans": [_report, _blocking]}))) == 0
 }
 
+test_pass_report_of_files_beside_a_blocking_scan_of_the_same_scanner if {
+	files := {"subject": "filesystem", "target": {"text": ""}}
+	[report, blocking] := [object.union(scan, files) | some scan in [_report, _blocking]]
+	count(_said(_with_job("release/trivy-image", {"scans": [report]}))) > 0
+	alone := _said(_with_job("release/trivy-image", {"scans": [blocking]}))
+	_said(_with_job("release/trivy-image", {"scans": [report, blocking]})) == alone
+}
+
 _sarif := object.union(_report, {"tool": "govulncheck", "cause": "report_only"})
 
 test_pass_report_beside_a_second_run_of_the_scanner if {

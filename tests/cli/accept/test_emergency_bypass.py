@@ -14,7 +14,6 @@ from auditor.api.notify.causes import describe_systems
 from auditor.cli import run
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.report import Report
-from auditor.reports.common.service_plan import list_steps
 from tests.cli.teams import open_team
 from tests.compare.check.clones import commit, edit
 from tests.helpers import screen
@@ -234,14 +233,6 @@ def test_the_waiver_need_not_name_the_actors_that_bypass_only_checks(team):
     team.paste_from_owner()
 
     assert_accepted(team, "app")
-
-
-def test_the_short_fix_names_all_bypass_actors(team):
-    team.pay.rulesets[0].bypass_actors = [OWNERS, WRITERS]
-
-    (step,) = list_steps(msgspec.json.decode(team.run("owner", "audit", "--format=json")[1], type=Report), "my-org/pay")
-
-    assert step.summary == "Do not allow `organization owners` or `role write` to bypass the rules of `main`."
 
 
 def test_the_question_about_a_hotfix_offers_its_waiver(team):

@@ -69,8 +69,7 @@ def test_a_wrong_name_lists_the_services(explain):
 def test_results_of_the_example_organization():
     report = auditing.judge(demo())
     results = {result.subject: result for result in report.results if result.control == PEOPLE_CONTROL}
-    [finding] = results["my-org/shop"].findings
-    assert finding.message.startswith("`example-ada` can deploy `shop` alone, by skipping the review")
+    assert [finding.message[:18] for finding in results["my-org/shop"].findings] == ["1 person is enough"]
     assert results["my-org/pay"].about.startswith("A change needs at least 2 people. This rests on the assumptions")
     assert report.services["my-org/pay"].most == 2
 

@@ -8,6 +8,7 @@ from typing import Any
 import pytest
 
 from auditor.reports import html
+from auditor.reports.common.problems import list_problems
 from auditor.reports.html import fixes
 from tests.reports import compared, minimal, people, sample
 from tests.reports.first_report import FIRST, THIRD, first_report
@@ -31,6 +32,10 @@ CONTRAST = """() => {
     if (ratio < 4.5) bad[e.tagName + "." + e.className] = ratio;
   }
   return bad; }"""
+
+
+def arrange(report):
+    return fixes.arrange(report, list_problems(report))
 
 
 @pytest.fixture(scope="module")
@@ -189,7 +194,7 @@ def test_less_urgent_controls_are_folded(browser: Any, tmp_path: Path) -> None:
 
 def test_link_opens_a_problem_that_is_loaded_on_demand(browser: Any, tmp_path: Path) -> None:
     report, path = sample.report(), tmp_path / "report.html"
-    last = fixes.arrange(report).more[-1]
+    last = arrange(report).more[-1]
     path.write_text(html.render(report), encoding="utf-8")
     with Page(browser, path, f"#{last.id}") as page:
         assert page.count(f"#{last.id}") == 1

@@ -8,11 +8,16 @@ from auditor.model.comparison import OpenedPath, ServiceChange
 from auditor.model.report import Report
 from auditor.reports import html
 from auditor.reports.common import shared
+from auditor.reports.common.problems import list_problems
 from auditor.reports.html import diagram, fixes, lazy_rows, trend_chart
 from tests import regenerate
 from tests.reports import compared, hostile, minimal, people
 from tests.reports.html.paths import with_paths, with_trend
 from tests.reports.html.reading import Reader
+
+
+def arrange(report):
+    return fixes.arrange(report, list_problems(report))
 
 
 def section(report: Report, name: str) -> str:
@@ -101,7 +106,7 @@ def test_fix_has_line_key_and_text_to_paste(lines: int, is_folded: bool) -> None
 def test_first_problem_is_open_and_has_its_message_and_the_command_to_waive_it() -> None:
     finding = minimal.finding("Too few.", "prod", 3, fix="Set `required: 2`.")
     report = minimal.make([minimal.result("duties.gate_quorum", "fail", findings=[finding])])
-    [problem] = fixes.arrange(report).shown
+    [problem] = arrange(report).shown
     first = section(report, "fixes").partition("<details open>")[2]
     for text in (">Too few.<", "Set <code>required: 2</code>.", f"<code>auditor waive {problem.id} --reason"):
         assert text in first
@@ -112,7 +117,7 @@ def test_problem_of_a_guessed_job_follows_the_certain_ones() -> None:
     certain = [minimal.result(f"team.rule_{n}", "fail", findings=[minimal.finding(line=n)]) for n in range(1, 5)]
     controls = {result.control: minimal.control(result.control, severity="medium") for result in certain}
     controls[guessed.control] = minimal.control(guessed.control, severity="critical")
-    problems = fixes.arrange(minimal.make([guessed, *certain], controls=controls))
+    problems = arrange(minimal.make([guessed, *certain], controls=controls))
     assert ([problem.number for problem in problems.shown], problems.first) == ([1, 2, 3, 4, 5], {1, 2, 3})
     assert problems.shown[-1].is_guess
 
@@ -129,7 +134,7 @@ def test_readiness_is_not_called_not_applicable_below_the_table() -> None:
 
 def test_fixes_that_complete_an_effect_are_listed(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(fixes, "MOST_FIXES", 2)
-    listed = {problem.number: problem.effect for problem in fixes.arrange(regenerate.demo()).shown}
+    listed = {problem.number: problem.effect for problem in arrange(regenerate.demo()).shown}
     named = {int(number) for effect in listed.values() for number in re.findall(r"problem (\d+)", effect)}
     assert named - {1, 2}
     assert named <= set(listed)

@@ -16,7 +16,7 @@ from tests.reports.text.screens import flat
 
 
 def explain(report, problem, *, is_whole=False):
-    content = Explanation(report, problem, 80, is_whole=is_whole).lines(9)
+    content = Explanation(report, problem, 80, is_whole=is_whole).lines(len(list_problems(report)))
     return "\n".join(row.plain for row in lay_out(content, 80))
 
 

@@ -233,7 +233,14 @@ def test_a_problem_has_its_message_location_line_and_first_sentence() -> None:
 
 @pytest.mark.parametrize(
     ("message", "shown"),
-    [("One. " + "Two " * 60 + "end.", "1. One.\n"), ("word " * 60, " word word ...\n"), ("w" * 300, "www ...\n")],
+    [
+        ("One " * 12 + "end. " + "Two " * 60 + "end.", " One end.\n"),
+        ("One " * 12 + "end: `" + "two " * 60 + "`.", " One end.\n"),
+        ("One. " + "Two " * 60 + "end.", " Two ...\n"),
+        ("word " * 60, " word word ...\n"),
+        (f"It pushes `{'a' * 140}/shop`, but no job signs it.", "/shop`, but no job signs it.\n"),
+        ("w" * 300, "www ...\n"),
+    ],
 )
 def test_a_long_message_loses_sentences_and_then_words(message: str, shown: str) -> None:
     page = screen(failing(message))

@@ -22,6 +22,12 @@ def test_an_unread_environment_needs_a_token(tmp_path):
     assert part(screen(auditing.audit(tmp_path)), "Not read").startswith("GitHub settings (set GITHUB_TOKEN)")
 
 
+def test_a_file_that_cannot_be_parsed_is_named(tmp_path):
+    (tmp_path / "k8s").mkdir()
+    (tmp_path / "k8s/prod.yaml").write_text("apiVersion: apps/v1\nkind: Deployment\nmetadata: {name: [\n")
+    assert part(screen(auditing.audit(tmp_path)), "Not read").startswith("prod.yaml (unreadable)")
+
+
 def test_an_empty_folder_proposes_a_cluster(tmp_path):
     assert screen(auditing.audit(tmp_path)) == (
         "Services: none found in this folder\n\nProblems: none · exit code 4\n\n"

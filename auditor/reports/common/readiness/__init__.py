@@ -81,16 +81,6 @@ def _name_image(row: ReadinessRow) -> str:
     return row.name.removeprefix(f"{row.repository}:") if is_named_after_image else ""
 
 
-def describe_unlisted(table: Readiness, most: int) -> str:
-    """Return the sentences about what seems to deploy but has no row, "" if there is nothing."""
-    found = table.unlisted or []
-    if not found:
-        return ""
-    texts = [f"`{each.name}`. {each.reason}" for each in found[:most]]
-    others = shorten_list([f"`{each.name}`" for each in found[most:]], 3)
-    return one_line("Not listed: " + " Also not listed: ".join([*texts, *[f"{others}."] * bool(others)]))
-
-
 def state_verdict(row: ReadinessRow) -> str:
     """Return what a service is, such as "not ready for production"."""
     return f"{'' if row.ready else 'not proven to be ' if row.is_unproven else 'not '}ready for production"
