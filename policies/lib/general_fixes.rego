@@ -64,7 +64,8 @@ _in_matrix(job) := "The jobs of a matrix share their outputs, so upload each dig
 deployment(job, instruction) := _advice(
 	job,
 	[
-		"Deploy each image by its own digest.", instruction,
+		"Deploy `IMAGE@DIGEST` instead of a tag, with the digest that the build outputs for each image.",
+		instruction,
 		"First, make the job that pushes or checks this image output the digest, and list this job in `needs`.",
 	],
 	{

@@ -86,8 +86,8 @@ _steps := {
           service_account: FILL_IN_NAME@FILL_IN_ID.iam.gserviceaccount.com`,
 }
 
-_login(setup, name) := sprintf("%v, add %v, and log in with `%v`.", [
-	setup, "`id-token: write` to the job's `permissions` (keep others, such as `contents: read`)", name,
+_login(setup, name) := sprintf("%v, and log in with `%v`. Add %v.", [
+	setup, name, "`id-token: write` to the job's `permissions`, and keep others, such as `contents: read`",
 ])
 
 # Platforms that accept the OIDC tokens of GitHub.

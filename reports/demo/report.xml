@@ -130,7 +130,7 @@ How to fix it: Sign the digest after the scan, and before the image gets its rel
   <testsuite name="Digest pinning" tests="108" failures="8" errors="6" skipped="4" timestamp="2026-11-24T14:30:00">
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#main/deploy-preview (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-preview` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/main.yaml:41: Job `deploy-preview` sets the image by tag in `image.tag`.
-How to fix it: Deploy each image by its own digest. Set it in place of the tag. First, make the job that pushes or checks this image output the digest, and list this job in `needs`.
+How to fix it: Deploy `IMAGE@DIGEST` instead of a tag, with the digest that the build outputs for each image. Set it in place of the tag. First, make the job that pushes or checks this image output the digest, and list this job in `needs`.
 
     FILL_IN_DEPLOY_JOB:
       needs: [FILL_IN_JOB] # and any others; in a separate pipeline, the job that checks the digest
@@ -142,7 +142,7 @@ How to fix it: Deploy each image by its own digest. Set it in place of the tag. 
           --set image.digest=${{ needs.FILL_IN_JOB.outputs.digest }}</failure></testcase>
     <testcase classname="digests.deploy_by_digest" name="my-org/shop#prod/deploy-prod (design)"><failure message="A deployment can run a different image than the one that was built. Job `deploy-prod` sets the image by tag in `image.tag`." type="critical">A deployment can run a different image than the one that was built
 my-org/shop/.gocdnext/prod.yaml:56: Job `deploy-prod` sets the image by tag in `image.tag`.
-How to fix it: Deploy each image by its own digest. Set it in place of the tag. First, make the job that pushes or checks this image output the digest, and list this job in `needs`.
+How to fix it: Deploy `IMAGE@DIGEST` instead of a tag, with the digest that the build outputs for each image. Set it in place of the tag. First, make the job that pushes or checks this image output the digest, and list this job in `needs`.
 
     FILL_IN_DEPLOY_JOB:
       needs: [FILL_IN_JOB] # and any others; in a separate pipeline, the job that checks the digest

@@ -64,7 +64,18 @@ def numbered(problem: Problem, message: str, width: int) -> list[Line]:
 def _describe_problem(report: Report, problem: Problem, width: int) -> Iterator[Line]:
     yield from _limit(numbered(problem, _shorten(problem, width), width), width)
     yield from snippet.locate(report, problem.finding, width, others=len(problem.other_places), is_short=True)
-    yield from _limit([Line(Text.assemble(("Fix: ", "bold green"), problem.short_fix), snippet.INDENT)], width)
+    fix = _label_fix(problem.short_fix)
+    yield from _limit(
+        _label_fix(_shorten_names(problem.short_fix)) if height(fix, width) > _ROWS_OF_TEXT else fix, width
+    )
+
+
+def _label_fix(text: str) -> list[Line]:
+    return [Line(Text.assemble(("Fix: ", "bold green"), text), snippet.INDENT)]
+
+
+def _shorten_names(text: str) -> str:
+    return _NAME.sub(lambda name: elide_middle(name[0], _LONGEST_NAME), text)
 
 
 def _shorten(problem: Problem, width: int) -> str:
@@ -78,7 +89,7 @@ def _shorten(problem: Problem, width: int) -> str:
     for end in reversed(list(_END_OF_STATEMENT.finditer(message))):
         if is_long(message) and end.start() >= _SHORTEST_STATEMENT:
             message = f"{message[: end.start()]}."
-    return _NAME.sub(lambda name: elide_middle(name[0], _LONGEST_NAME), message) if is_long(message) else message
+    return _shorten_names(message) if is_long(message) else message
 
 
 def _limit(text: list[Line], width: int) -> list[Line]:

@@ -68,5 +68,5 @@ def test_advice_that_the_platform_cannot_follow_says_so(tmp_path, command, is_li
     report = auditing.audit(write(tmp_path, run=PUSH + command))
     problem = next(each for each in list_problems(report) if each.prerequisite == 2)
     assert ("cannot deploy a digest" in problem.fix, not problem.example) == (is_limited, is_limited)
-    assert ("Deploy each image by its own digest" in flat(screen(report, verbose=True))) != is_limited
+    assert ("Deploy `IMAGE@DIGEST` instead of a tag" in flat(screen(report, verbose=True))) != is_limited
     assert "cannot deploy a digest" not in problem.finding.fix
