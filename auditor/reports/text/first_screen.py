@@ -22,7 +22,8 @@ _ROWS_OF_TEXT = 2
 """Maximum number of rows of a message, and of a fix."""
 _NOT_READ = "Not read"
 _CUT = " ..."
-_END_OF_STATEMENT = re.compile(r"\. (?=[A-Z`])|: (?=`[^`]*`\.$)")
+_CODE_OR_END = re.compile(r"`[^`]*`|(?P<end>\. (?=[A-Z`])|: )")
+"""Matches the end of a statement, and code, which contains none."""
 _NAME = re.compile(r"`[^`]*`")
 _SHORTEST_STATEMENT, _LONGEST_NAME = 45, 40
 
@@ -79,16 +80,17 @@ def _shorten_names(text: str) -> str:
 
 
 def _shorten(problem: Problem, width: int) -> str:
-    """Return the message without the last sentences or the quoted command for which there is no room, and then with
+    """Return the message without the last sentences or details for which there is no room, and then with
     shorter names. A short beginning states too little, so it keeps what follows."""
 
     def is_long(text: str) -> bool:
         return bool(numbered(problem, text, width)[_ROWS_OF_TEXT:])
 
     message = problem.message
-    for end in reversed(list(_END_OF_STATEMENT.finditer(message))):
-        if is_long(message) and end.start() >= _SHORTEST_STATEMENT:
-            message = f"{message[: end.start()]}."
+    ends = [match.start() for match in _CODE_OR_END.finditer(message) if match["end"]]
+    for end in reversed(ends):
+        if is_long(message) and end >= _SHORTEST_STATEMENT:
+            message = f"{message[:end]}."
     return _shorten_names(message) if is_long(message) else message
 
 

@@ -2,9 +2,9 @@
 
 import pytest
 
-from auditor.reports.common.unverified import questions
 from tests import auditing
 from tests.analysis.production.commits import audit, commit
+from tests.helpers.production_jobs import list_doubtful
 from tests.helpers.workflows import MAIN, job, statuses, step, write
 
 BRANCHES = {"push": {"branches": ["main", "dev"]}}
@@ -72,7 +72,7 @@ def test_a_branch_for_development_can_contain_all_stages(tmp_path, ref, folder, 
 @pytest.mark.parametrize(("key", "count"), [("jobs", 2), ("excluded_jobs", 1)])
 def test_a_commit_with_an_unknown_target_is_a_question_that_a_declaration_answers(tmp_path, key, count):
     write(tmp_path, {"web": job(FLY), "deploy": job(*commit("gitops", f"{EDIT} shop/values.yaml"))})
-    assert len(questions(auditing.audit(tmp_path))) == 1
+    assert len(list_doubtful(auditing.audit(tmp_path))) == 1
     (tmp_path / "auditor.yaml").write_text(f"scope: {{production: {{{key}: [main.yml/deploy]}}}}")
     gates = [each.status for each in auditing.audit(tmp_path).results if each.control == "duties.production_gated"]
     assert gates == ["fail"] * count
