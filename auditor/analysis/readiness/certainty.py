@@ -23,6 +23,7 @@ _FIXES = {
     "rollouts": "Release the service in steps. For the steps, run `auditor explain rollouts`.",
 }
 _TAGS = "Each manifest of the service has a tag, and no file sets a digest."
+_ELSEWHERE = "A job deploys to an unknown target, which may be production."
 _UNPROVEN = "But nothing that was read shows that this is what production runs."
 
 
@@ -42,10 +43,13 @@ class Certainty:
     def correct(self, row: ReadinessRow, service: Footprint) -> ReadinessRow:
         """Return a row with the marks that are certain."""
         cells = {family: self._correct_cell(cell, family, service) for family, cell in row.prerequisites.items()}
-        if self._may_deploy_elsewhere(digests := cells["digests"]):
-            doubt = ReadinessCell(mark="unknown", reason=digests.reason, next_step=digests.next_step)
+        digests = cells["digests"]
+        if elsewhere := [index for index in digests.results if self._may_deploy_elsewhere(index)][:1]:
+            is_cause = digests.mark == "unknown" and elsewhere == digests.results[:1]
+            reason, step = (digests.reason, digests.next_step) if is_cause else (_ELSEWHERE, "")
+            doubt = ReadinessCell(mark="unknown", reason=reason, next_step=step, results=elsewhere)
             for family in (each for each in _FIXES if cells[each].mark == "pass"):
-                cells[family] = replace(doubt, parts=cells[family].parts, results=digests.results[:1])
+                cells[family] = replace(doubt, parts=cells[family].parts)
         row = replace(row, prerequisites=cells)
         if service.is_proven:
             return row
@@ -61,10 +65,11 @@ class Certainty:
             return replace(cell, mark="fail", reason=reason, next_step=_FIXES[family])
         return cell
 
-    def _may_deploy_elsewhere(self, digests: ReadinessCell) -> bool:
-        """Return whether a job deploys to an unknown target, where the known policies and rollouts may not apply."""
-        first = self._results[digests.results[0]] if digests.mark == "unknown" and digests.results else None
-        job = self._evidence.job.get(first.subject) if first and first.status == "unknown" else None
+    def _may_deploy_elsewhere(self, index: int) -> bool:
+        """Return whether a result is unknown for a job that deploys to an unknown target, where the known policies and
+        rollouts may not apply."""
+        result = self._results[index]
+        job = self._evidence.job.get(result.subject) if result.status == "unknown" and not result.confirmed_by else None
         reasons = (each.production_reason for each in (job and job.touches) or () if each.verb == "deploy")
         return any(reason and reason.rule == "unknown-target" for reason in reasons)
 

@@ -56,7 +56,8 @@ def list_borrowed(root: Path, dockerfiles: Iterable[str], links: Mapping[str, st
     for path in (each for each in dockerfiles if "/" in each):
         try:
             instructions = parse_dockerfile(decode_text(files.read_listed(root / path, root=root)).text).instructions
-        except files.Unreadable:
+        except files.Unreadable:  # it may copy any folder
+            found[path] = sorted(each.name for each in root.iterdir() if each.is_dir() and each.name[0] != ".")
             continue
         copies = (each.arguments for each in instructions if each.name in ("ADD", "COPY") and not each.sources)
         sources = {normpath(word) for text in copies for word in _PATH.findall(text)[:-1]}

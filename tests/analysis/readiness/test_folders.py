@@ -1,5 +1,6 @@
 """A service is a name and a folder. Doubt about production can change a mark, but removes no row."""
 
+import os
 import shutil
 
 import pytest
@@ -236,13 +237,15 @@ def test_the_images_of_one_entry_are_one_service_with_all_their_findings(tmp_pat
     assert {name: marks[1] for name, marks in rows(tmp_path, files).items()} == {"acme/shop:all": "✕"}
 
 
-@pytest.mark.parametrize("how", ["copy", "link"])
+@pytest.mark.parametrize("how", ["copy", "link", "unreadable"])
 def test_a_service_that_takes_the_migrations_of_another_shares_them(tmp_path, how):
     files = {API: "", WEB: "FROM scratch\n" + ("COPY services/api/migrations /m\n" if how == "copy" else "COPY . .\n")}
     files |= {"services/api/migrations/1_a.sql": MIGRATION, WORKFLOW: build("api", "web", context=".")}
     write_shop(tmp_path, files | manifests("api", "web"))
     if how == "link":
         (tmp_path / "services/web/schema").symlink_to("../api/migrations")
+    if how == "unreadable":
+        os.truncate(tmp_path / WEB, 100_000_000)
 
     assert "–" not in [marks[2] for marks in rows(tmp_path, {}).values()]
 

@@ -11,7 +11,7 @@ from auditor.reports.common import readiness, view
 from auditor.reports.common.problems import list_problems
 from tests import auditing
 from tests.analysis.readiness.companies import DIGEST, JOB, write, write_company
-from tests.analysis.readiness.teams import service_signs, signs
+from tests.analysis.readiness.teams import Team, service_signs, signs
 from tests.auditing import audit
 from tests.collectors.kubernetes.gitops.fleet import commit
 
@@ -270,3 +270,23 @@ def test_a_repository_that_hides_the_name_of_its_image_keeps_its_service(tmp_pat
     file.write_text(file.read_text().replace("ghcr.io/my-org/api", '"${{ vars.IMAGE }}"'))
 
     assert service_signs(audit(tmp_path))["my-org/api"] == "?✓✓✓?"
+
+
+@pytest.mark.parametrize(("image", "expected"), [("$IMAGE@$DIGEST", "??✓??"), ("$IMAGE:v1", "?✕✓??")])
+def test_a_deployment_to_an_unknown_target_removes_the_passes_also_beside_a_finding(tmp_path, image, expected):
+    team = Team(tmp_path)
+    team.edit("my-org/shop/.github/workflows/release.yml", "app=$IMAGE@$DIGEST", f"app={image}")
+    team.write(
+        "my-org/shop/.github/workflows/tools.yml",
+        """\
+on: workflow_dispatch
+jobs:
+  push:
+    runs-on: ubuntu-24.04
+    env: {KUBECONFIG: "${{ secrets.OTHER_KUBECONFIG }}"}
+    steps:
+      - run: kubectl set image deployment/shop app=ghcr.io/my-org/shop:latest
+""",
+    )
+
+    assert service_signs(audit(tmp_path)) == {"my-org/shop": expected}
