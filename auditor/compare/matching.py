@@ -24,7 +24,7 @@ from msgspec.structs import replace
 
 from auditor.compare.facts import Changes, rename_id
 from auditor.compare.sides import Sides
-from auditor.model.control import Aspect, Key, Status, worst_status
+from auditor.model.control import Aspect, Key, Status, is_built_in, worst_status
 from auditor.model.ids import rename_in_message, resource_id
 from auditor.model.report import Finding, Report, Result
 from auditor.policy.finding_changes import changed_findings
@@ -70,8 +70,9 @@ def with_pipeline_of(subject: str, result: Result) -> Result:
     """Return an earlier result whose messages name the pipeline and job of another resource."""
     if subject == result.subject:
         return result
+    has_events = not is_built_in(result.control)
     findings = [
-        replace(finding, message=rename_in_message(finding.message, result.subject, subject))
+        replace(finding, message=rename_in_message(finding.message, result.subject, subject, has_events=has_events))
         for finding in result.findings
     ]
     return replace(result, findings=findings)

@@ -164,8 +164,9 @@ def group_by_workflow(pipelines: Iterable[str]) -> dict[str, list[str]]:
     return groups
 
 
-def rename_in_message(message: str, former: str, current: str) -> str:
-    """Return a message about the resource `former` with the names of the pipeline and the job of `current`."""
+def rename_in_message(message: str, former: str, current: str, *, has_events: bool) -> str:
+    """Return a message about the resource `former` with the names of the pipeline and the job of `current`.
+    `has_events`: whether it names a pipeline with its events, which the messages of built-in controls do not."""
     if former == current:
         return message
     old, new = parse_pipeline_id(former), parse_pipeline_id(current)
@@ -174,7 +175,10 @@ def rename_in_message(message: str, former: str, current: str) -> str:
     old_job, new_job = _job_name(old), _job_name(new)
     if old_job and new_job:
         message = message.replace(f"`{old_job}`", f"`{new_job}`")
-    return message.replace(f"`{local_name(old.pipeline)}`", f"`{local_name(new.pipeline)}`")
+    old_name, new_name = local_name(old.pipeline), local_name(new.pipeline)
+    if not has_events:
+        old_name, new_name = remove_label(old_name), remove_label(new_name)
+    return message.replace(f"`{old_name}`", f"`{new_name}`")
 
 
 def _job_name(parts: PipelineId) -> str:

@@ -12,7 +12,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.questions.identities import spell_organization
 from auditor.model.configuration import Known, WaiverSpec
-from auditor.model.control import PEOPLE_CONTROL
+from auditor.model.control import PEOPLE_CONTROL, is_built_in
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.facts.pipelines import Pipeline, is_untrusted
 from auditor.model.ids import (
@@ -128,7 +128,11 @@ class FormerSubjects:
         """Return an entry of the baseline with the current ID of its resource."""
         subject = self._current_id(entry.subject)
         renamed = self.rename(entry.subject)
-        messages = [rename_in_message(self._rename_in_message(message), renamed, subject) for message in entry.findings]
+        has_events = not is_built_in(entry.control)
+        messages = [
+            rename_in_message(self._rename_in_message(message), renamed, subject, has_events=has_events)
+            for message in entry.findings
+        ]
         return self._with_current_deliveries(replace(entry, subject=resource_id(subject), findings=messages))
 
     def rename(self, subject: str) -> str:

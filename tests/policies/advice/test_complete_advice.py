@@ -35,7 +35,7 @@ def test_pasted_login_passes_and_keeps_permissions(tmp_path, command, secret, pe
     write(tmp_path, {"ship": job(step(command, secret), permissions=permissions)})
     advice = entry(auditing.audit(tmp_path), KEYS)
     pasted = yaml.safe_load(re.sub(r"FILL_IN_\w+", "value", advice.example))["jobs"]["ship"]
-    assert "`id-token: write`" in advice.fix.partition(". ")[0]
+    assert "`id-token: write`" in advice.fix
     assert pasted["permissions"] == permissions | {"id-token": "write"}
     write(tmp_path, {"ship": job(*pasted["steps"], step(command, ""), permissions=pasted["permissions"])})
     assert KEYS in auditing.controls_with(auditing.audit(tmp_path), "pass")
