@@ -127,7 +127,7 @@ def test_the_report_states_why_a_repository_has_no_row(tmp_path, monkeypatch, ca
     write(write_company(tmp_path, "monorepo", TWO), "news/.github/workflows/deploy.yml", workflow)
     screen = " ".join(print_output(tmp_path, monkeypatch, capfd, "audit", "-v").split())
 
-    assert f"- `my-org/news`. {reason}" in screen.partition("Not read:")[2].partition("Next:")[0]
+    assert f"- what `my-org/news` deploys. {reason}" in screen.partition("Not read:")[2].partition("Next:")[0]
 
 
 @pytest.mark.parametrize(

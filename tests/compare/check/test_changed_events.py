@@ -60,6 +60,7 @@ def test_only_the_findings_of_the_added_event_are_new(shop, capfd):
     assert people["excess"].startswith("New: `pipeline deploy.yml through ")
     assert [difference["control"] for difference in differences] == [
         "duties.only_production_pipeline_deploys",
+        "duties.production_gated",
         "pipelines.pr_never_publishes",
         "credentials.scoped",
         "pipelines.production_manual_only",
