@@ -1,5 +1,7 @@
 """The `values` of a failure identify it in a fingerprint, and change no finding."""
 
+from types import SimpleNamespace
+
 from msgspec.structs import replace
 
 from auditor.model.place import At
@@ -9,10 +11,11 @@ from auditor.policy.fold import Failure
 from auditor.policy.run_shards import _control_output
 
 FAILURE = Failure("shop#ci.yml/go", "Job `go` may push.", At(source="s"), ("unread origins",), values=("push",))
+ROW = SimpleNamespace(container="shop", gaps=())
 
 
 def list_values(control, **changes):
-    return _uncertain_reason(control, replace(FAILURE, **changes), dict, has_gap=False).values
+    return _uncertain_reason(control, replace(FAILURE, **changes), ROW, dict).values
 
 
 def test_failures_that_differ_only_in_values_are_one_finding() -> None:
