@@ -86,12 +86,11 @@ def test_first_screen_starts_with_the_regression(shop, next_night, capfd, tmp_pa
     report = next_night()
     capfd.readouterr()
     run(["report", "latest", "--store", str(tmp_path / "store")])
-    output, first = capfd.readouterr(), list_problems(report)[0]
+    output = capfd.readouterr()
+    (new,) = (each for each in list_problems(report) if "branches.no_force_push" in each.controls)
     assert (output.err.count("Regression since"), output.out.count("Regression since")) == (1, 0)
-    assert "branches.no_force_push" in first.controls
-    assert re.search(
-        rf"1 regression · exit code 1 1\. .* Next: auditor explain .* {first.id}$", " ".join(output.out.split())
-    )
+    expected = rf"1 regression · exit code 1 {new.number}\. .* Next: auditor explain .* {new.number}$"
+    assert re.search(expected, " ".join(output.out.split()))
 
 
 def test_fixed_finding_that_returns_is_a_regression(shop, next_night):
