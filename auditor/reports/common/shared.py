@@ -210,6 +210,9 @@ def location(report: Report, finding: Finding) -> str:
 
 def name_location(report: Report, finding: Finding) -> str:
     """Return `location`, but name an object of a cluster instead of the command that shows it."""
+    source = report.sources.get(finding.at.source)
+    if source is not None and source.kind == "configuration" and source.status == "assumed":
+        return "the whole audit"  # there is no auditor.yaml to point to
     return name_object(report, finding) or location(report, finding) or "the whole audit"
 
 

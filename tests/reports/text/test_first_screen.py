@@ -309,3 +309,9 @@ def test_errors_are_counted_and_have_their_cause_on_stderr() -> None:
     assert part(screen(report), "Problems") == "none · 2 errors · exit code 0"
     assert warnings(report) == "2 errors: It is too slow."
     assert "1 control had an error" in flat(screen(report, verbose=True))
+
+
+def test_a_finding_does_not_point_to_a_configuration_that_does_not_exist() -> None:
+    report = failing()
+    absent = minimal.changed(minimal.source("configuration", "configuration"), status="assumed")
+    assert "\n   --> the whole audit\n" in screen(minimal.changed(report, sources=report.sources | {"prod": absent}))
