@@ -23,6 +23,7 @@ from auditor.reports.common.words import one_line
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
 _LONGEST_ID = 60
+"""A question with a longer ID is named by its short ID, so that the command fits one line."""
 
 
 class Commands(NamedTuple):

@@ -33,8 +33,8 @@ class Explanation:
         self._said: list[str] = []
 
     def lines(self, total: int) -> list[Line]:
-        """Return the parts. `total` is the number of problems that the audit counts. No text to paste is cut, because half of it can do
-        harm, but a long one is left out if each fix would need more than a screen."""
+        """Return the parts. `total` is the number of problems that the audit counts. No text to paste is cut,
+        because half of it can do harm, but a long one is left out if each fix would need more than a screen."""
         whole = list(self._describe(total, is_compact=False))
         rows = ROWS * min(len(self._edits), _MOST_FIXES) - _ROWS_FOR_COMMANDS
         if self._is_whole or height(whole, self._width) <= rows:

@@ -26,6 +26,7 @@ _CODE_OR_END = re.compile(r"`[^`]*`|(?P<end>\. (?=[A-Z`])|: )")
 """Matches the end of a statement, and code, which contains none."""
 _NAME = re.compile(r"`[^`]*`")
 _SHORTEST_STATEMENT, _LONGEST_NAME = 45, 40
+"""In characters. A shorter beginning, such as "The file is rejected by GitHub.", needs the sentence after it."""
 
 
 def lines(report: Report, width: int, commands: Commands) -> list[Line]:
