@@ -23,8 +23,7 @@ from auditor.collectors.github.credentials.granting import (
     permission_hint,
 )
 from auditor.collectors.github.credentials.quota import Quota
-from auditor.collectors.github.response_texts import without_texts
-from auditor.collectors.github.variable_values import without_values
+from auditor.collectors.github.response_texts import without_texts, without_values
 from auditor.errors import UsageError
 from auditor.evidence.context import CollectContext
 from auditor.model.record import ORGANIZATION
@@ -114,10 +113,7 @@ class Api:
         """Return the response for `path`. `needs` is the required permission, and `page` the web page with the same
         data. Raises RequestError."""
         target = f"{path}?{urlencode(parameters)}" if parameters else path
-        response: ResponseDocument = self._send(
-            path, lambda api: api._record_response(api.client.get(target), needs, page)
-        )
-        return response
+        return self._send(path, lambda api: api._record_response(api.client.get(target), needs, page))
 
     def pages(
         self, path: str, *, needs: str = "", page: str = "", max_pages: int = 0, **parameters: str | int
@@ -129,7 +125,7 @@ class Api:
         else:
             yield from self._send(path, lambda api: list(api._pages(path, needs, page, max_pages, parameters)))
 
-    def _send(self, path: str, request: Callable[[Api], Any]) -> Any:
+    def _send[T](self, path: str, request: Callable[[Api], T]) -> T:
         send = self._organization.send
         return request(self) if send is None or path.startswith(_REPOSITORIES) else send(request)
 

@@ -18,9 +18,11 @@ from functools import partial
 from pathlib import Path, PurePosixPath
 from urllib.parse import urlsplit
 
-from auditor.collectors.github import worker_downloads
+from auditor.collectors.github.api import Api
+from auditor.collectors.github.credentials.auth import APP, KEY, TOKENS, Credentials, read_credentials
 from auditor.collectors.github.repositories import ConfiguredRepository
 from auditor.collectors.github.repository import GithubRepository
+from auditor.errors import UsageError, WorkerError
 from auditor.evidence.collected import Archive
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.remotes import repository_key
@@ -36,6 +38,8 @@ _LINK = (
     "query($owner: String!, $name: String!, $commit: GitObjectID!) { repository(owner: $owner, name: $name) { "
     "object(oid: $commit) { ... on Commit { tarballUrl } } } }"
 )
+_apis: dict[tuple[str, str], Api] = {}
+"""A worker's client of the latest run for each server and owner. It keeps its connection and the token of an App."""
 
 
 def repository_archive(repository: GithubRepository) -> Archive:
@@ -54,7 +58,9 @@ def repository_archive(repository: GithubRepository) -> Archive:
             _store_from_link(api.client, repository.name, commit)
         api.archive(repository.name, commit)
     unpack = partial(_unpack_repository, repository, commit, file_hashes)
-    download = partial(_download, api.url, repository.name, commit, file_hashes, anonymous=api.client.is_anonymous)
+    download = partial(
+        _download_on_worker, api.url, repository.name, commit, file_hashes, anonymous=api.client.is_anonymous
+    )
     return Archive(
         repository.name,
         remote,
@@ -83,13 +89,6 @@ def _store_from_link(client: Client, repository: str, commit: str) -> None:
             response = download(link, {})
             if response.status == 200 and response.body.startswith(b"\x1f\x8b"):
                 _record(client, StoredResponse(key, 200, response.body, follows=commit))
-
-
-def _download(
-    url: str, name: str, commit: str, file_hashes: dict[str, str], context: CollectContext, *, anonymous: bool
-) -> tuple[StoredResponse, Callable[[Path], None]]:
-    response = worker_downloads.download(url, name, commit, context, anonymous=anonymous)
-    return response, partial(_unpack_and_compare, response.body, file_hashes)
 
 
 def _record(client: Client, response: StoredResponse) -> None:
@@ -207,3 +206,34 @@ def _extract_member(tar: tarfile.TarFile, member: tarfile.TarInfo, folder: Path)
         tar.extract(member, folder, filter="data")
     except tarfile.AbsoluteLinkError, tarfile.LinkOutsideDestinationError:
         (folder / member.name).symlink_to(__file__)  # a link to another outside file, which is not read either
+
+
+def _download_on_worker(
+    url: str, repository: str, commit: str, file_hashes: dict[str, str], context: CollectContext, *, anonymous: bool
+) -> tuple[StoredResponse, Callable[[Path], None]]:
+    """Return the response with the archive, and the function that unpacks it. A worker uses the credentials in its own
+    environment. `anonymous`: whether the main process has no credentials either.
+
+    Raises RequestError, and WorkerError if the credentials are missing or invalid.
+    """
+    try:
+        api = _open_worker_api(url, repository.partition("/")[0], context, anonymous=anonymous)
+        response = api.client.download(f"/repos/{repository}/tarball", commit)
+    except UsageError as error:
+        raise WorkerError(str(error), error.hint) from None
+    if response.status != 200:
+        raise RequestError(f"GitHub returned status {response.status}.", status=response.status)
+    return response, partial(_unpack_and_compare, response.body, file_hashes)
+
+
+def _open_worker_api(url: str, owner: str, context: CollectContext, *, anonymous: bool) -> Api:
+    api = _apis.get((url, owner))
+    if api is None or api.context.answers is not context.answers:
+        credentials = Credentials() if context.answers.replay else read_credentials(owner)
+        if not (context.answers.replay or anonymous or credentials.audience):
+            raise UsageError(
+                "no token for GitHub is set.",
+                f"Set {TOKENS[0]}, or {APP} and {KEY}, in the environment of each worker.",
+            )
+        api = _apis[url, owner] = Api(url, credentials, context)
+    return api

@@ -89,8 +89,5 @@ def current() -> Attempt | None:
 @contextlib.contextmanager
 def observing(attempt: Attempt | None) -> Iterator[None]:
     """Assign the requests of this thread to an attempt, or to none."""
-    previous = _current.set(attempt)
-    try:
+    with _current.set(attempt):
         yield
-    finally:
-        _current.reset(previous)

@@ -1,4 +1,5 @@
-"""Remove descriptions, commit bodies, release notes, payloads and patches from a response of GitHub, before it is stored.
+"""Remove descriptions, commit bodies, release notes, payloads, patches and the values of variables from a response of
+GitHub, before it is stored.
 
 A description keeps its trailers, and gets the field `tickets`, as in `Request.tickets`. A reduced response stays the same
 if it is reduced again.
@@ -18,6 +19,7 @@ _WITH_TEXTS = re.compile(
 )
 _TEXT_FIELD = re.compile(rb'"(?:body|comment|message|messageBody|patch|payload|tagName)"')
 type _Object = dict[str, Any]
+_LIST = re.compile(r"/(?:actions/(?:organization-)?|environments/[^/]+/)variables(?:\?|$)")
 
 
 def without_texts(request: str, body: bytes, ticket_pattern: str = "") -> bytes:
@@ -74,3 +76,25 @@ def _reduce_other_texts(value: _Object) -> None:
         value["payload"] = " ".join(f"@{digest}" for digest in sorted(list_digests(value["payload"])))
     if isinstance(value.get("comment"), str):  # of an approval
         value["comment"] = ""
+
+
+class _Variable(msgspec.Struct):
+    name: str
+
+
+class _Page(msgspec.Struct, omit_defaults=True):
+    """The fields that are kept. `message` is that of an error."""
+
+    total_count: int | None = None
+    variables: list[_Variable] | None = None
+    message: str | None = None
+
+
+def without_values(path: str, body: bytes) -> bytes:
+    """Return the body of a response. Only the names remain of a list of variables, and nothing of an invalid one."""
+    if "variables" not in path or not _LIST.search(path):
+        return body
+    try:
+        return msgspec.json.encode(msgspec.json.decode(body, type=_Page))
+    except msgspec.MsgspecError, RecursionError:
+        return b""

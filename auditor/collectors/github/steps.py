@@ -168,6 +168,11 @@ def check_format[T](read: Callable[[], T]) -> T:
     try:
         return read()
     except (LookupError, TypeError, ValueError, AttributeError) as error:
-        log.debug("an answer of GitHub", exc_info=True)
-        reason = f"GitHub returned data in an unexpected format ({type(error).__name__})."
-        raise RequestError(reason, "Run the command again with `-vv` and report the output.") from None
+        raise explain_format(error) from None
+
+
+def explain_format(error: Exception) -> RequestError:
+    """Return the error for a response that does not have the documented format."""
+    log.debug("a response of GitHub", exc_info=error)
+    reason = f"GitHub returned data in an unexpected format ({type(error).__name__})."
+    return RequestError(reason, "Run the command again with `-vv` and report the output.")

@@ -2,15 +2,13 @@
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
 from typing import Any
 from urllib.parse import urljoin, urlsplit
 
 from auditor.collectors.github.credentials.auth import Credentials
 from auditor.collectors.github.diagnostics.summary import RequestSummary
-from auditor.collectors.github.variable_values import without_values
+from auditor.collectors.github.response_texts import without_values
 from auditor.readers.http.address import path_on_server
-from auditor.readers.http.authentication import Recipient
 from auditor.readers.http.errors import TransportError
 from auditor.readers.http.redirects import MAX_REDIRECTS
 from auditor.readers.http.response_store import Response
@@ -32,24 +30,12 @@ def summarize_requests() -> Iterator[RequestSummary]:
         _summaries.remove(summary)
 
 
-@dataclass(frozen=True)
 class _Login:
     """The authentication with a token, or with the current token of an App's installation."""
 
-    url: str
-    credentials: Credentials
-
-    @property
-    def name(self) -> str:
-        return self.credentials.name
-
-    @property
-    def audience(self) -> str:
-        return self.credentials.audience
-
-    @property
-    def recipient(self) -> Recipient:
-        return self.credentials.recipient
+    def __init__(self, url: str, credentials: Credentials) -> None:
+        self.url, self.credentials = url, credentials
+        self.name, self.audience, self.recipient = credentials.name, credentials.audience, credentials.recipient
 
     def authorization(self, path: str) -> str:
         token = self.credentials.token

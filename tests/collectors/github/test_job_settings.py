@@ -7,7 +7,7 @@ from auditor import evidence as documents
 from auditor.collect.baseline_evidence import BaselineEvidence
 from auditor.collectors.github import Config
 from auditor.collectors.github.credentials import preflight
-from auditor.collectors.github.variable_values import without_values
+from auditor.collectors.github.response_texts import without_values
 from auditor.evidence.context import CollectContext
 from auditor.model.configuration import Scope
 from auditor.readers.http.response_store import ResponseStore

@@ -21,8 +21,6 @@ from auditor.readers.http.errors import RequestError
 
 MIN_DAYS = 30
 """Minimum number of days of activity to read: the age of branches is also evaluated for short audit periods."""
-_SEVERITY = ("pull request", None, "push", "force push")
-"""A commit can enter a branch twice, for example if a push restores it. Then the more severe way counts."""
 
 
 def read(repository: GithubRepository) -> Iterator[Item]:
@@ -57,7 +55,7 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             for entry in entries.read(sources, name):
                 identity = f"{branch}/{entry.commit[:12]}"
                 earlier = entry_by_id.get(identity)
-                if earlier is None or _SEVERITY.index(entry.way) > _SEVERITY.index(earlier.way):
+                if earlier is None or entry.severity > earlier.severity:
                     entry_by_id[identity] = entry
         except RequestError as error:
             yield build_gap("change", branch, error)

@@ -15,7 +15,6 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from auditor.collectors.github import moment
-from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.changes.activity import MERGES, BranchUpdate
 from auditor.collectors.github.changes.pulls import Pull
 from auditor.collectors.github.repository import GithubRepository
@@ -40,7 +39,6 @@ class WriteAccess:
     def __init__(self, repository: GithubRepository, pulls: Iterable[Pull], pushes: Mapping[str, BranchUpdate]) -> None:
         self._repository, self._pushes = repository, pushes
         self._recent = moment(repository.api.context.as_of, days_before=RECENT_DAYS)
-        self._rules: dict[str, list[tuple[dict[str, Any], int]]] = {}
         self._events: dict[str, list[tuple[str, str]]] = defaultdict(list)
         """Login in lowercase -> the time and clause of each use of its write access, oldest first."""
         for push in pushes.values():
@@ -125,18 +123,16 @@ class WriteAccess:
 
     def _list_rulesets(self, branch: str) -> list[tuple[dict[str, Any], int]]:
         """Return the rulesets that require approvals for a branch today, each with their number."""
-        if branch not in self._rules:
-            try:
-                self._rules[branch] = [
-                    (rulesets.read_ruleset(self._repository, int(rule["ruleset_id"])).value, count)
-                    for page in self._repository.pages(f"/rules/branches/{encode_path(branch)}", needs="Metadata: read")
-                    for rule in page.value
-                    if rule.get("type") == "pull_request"
-                    and (count := (rule.get("parameters") or {}).get("required_approving_review_count"))
-                ]
-            except RequestError:
-                self._rules[branch] = []
-        return self._rules[branch]
+        try:
+            return [
+                (rulesets.read_ruleset(self._repository, int(rule["ruleset_id"])).value, count)
+                for page in self._repository.read_rules(branch)
+                for rule in page.value
+                if rule.get("type") == "pull_request"
+                and (count := (rule.get("parameters") or {}).get("required_approving_review_count"))
+            ]
+        except RequestError:
+            return []
 
 
 def _describe_update(kind: str, when: str) -> tuple[str, str]:

@@ -38,6 +38,11 @@ class BranchUpdate:
         """Return the account of `actor`, or "" if GitHub names none."""
         return "" if self.actor == UNKNOWN_ACTOR else self.actor
 
+    @property
+    def key(self) -> tuple[str, ...]:
+        """Return what identifies the update in different lists."""
+        return self.branch, self.before, self.after, self.when
+
 
 @dataclass(frozen=True)
 class Activity:
@@ -101,16 +106,11 @@ def _add_production_updates(repository: GithubRepository, latest: Activity, sinc
     names. Raises RequestError."""
     branches = repository.production_branches
     names = {*branches, *(update.branch for branch in branches for update in latest.updates_of(branch))}
-    known = {(update.branch, update.before, update.after, update.when) for update in latest.updates}
+    known = {update.key for update in latest.updates}
     earlier: list[BranchUpdate] = []
     for name in sorted(names):
         for page in read_pages(repository, ref=_HEADS + name):
-            earlier += [
-                update
-                for update in page
-                if update.when <= latest.start
-                and (update.branch, update.before, update.after, update.when) not in known
-            ]
+            earlier += [update for update in page if update.when <= latest.start and update.key not in known]
             if page and page[-1].when < since:
                 break
     earlier.sort(key=lambda update: update.when, reverse=True)

@@ -47,6 +47,11 @@ class Entry:
     last: str = ""
     """The last commit of the same pull request or push, if it is another one."""
 
+    @property
+    def severity(self) -> int:
+        """A commit can enter a branch twice, for example if a push restores it. Then the more severe way counts."""
+        return ("pull request", None, "push", "force push").index(self.way)
+
 
 @dataclass(frozen=True)
 class Sources:

@@ -87,6 +87,11 @@ class Pull:
     def merged_at(self) -> str:
         return str(self.value["mergedAt"])
 
+    @property
+    def merge_commit(self) -> str:
+        """Return the commit with which it entered its base branch."""
+        return str((self.value["mergeCommit"] or {}).get("oid") or self.value["headRefOid"])
+
 
 @dataclass
 class Pulls:
@@ -116,8 +121,8 @@ def read(repository: GithubRepository, period: Period) -> Pulls:
         ):
             for at, value in response.each("data", "repository", "pullRequests", "nodes", show="title"):
                 if period.start <= value["mergedAt"] <= period.end:
-                    commit = (value["mergeCommit"] or {}).get("oid") or value["headRefOid"]
-                    pulls.merged.setdefault(commit, []).append(read_pull(repository, at, value))
+                    pull = read_pull(repository, at, value)
+                    pulls.merged.setdefault(pull.merge_commit, []).append(pull)
             if any(value["updatedAt"] < period.start for value in page["nodes"]):
                 break
     except RequestError as error:

@@ -93,12 +93,11 @@ def _find_ancestors(
     its parents are unknown.
     """
     own = {commit["oid"] for commit in [*pull.commits, *heads]}
-    base = (pull.value["mergeCommit"] or {}).get("oid") or pull.value["headRefOid"]
     ancestors: dict[str, None] = {}
     for head in reversed(heads):
         parents = {parent["oid"] for parent in head["parents"]["nodes"]}
         if head["oid"] not in ancestors and parents - own - finder.base_commits:
-            ancestors |= dict.fromkeys(_list_added_commits(repository, base, head["oid"]))
+            ancestors |= dict.fromkeys(_list_added_commits(repository, pull.merge_commit, head["oid"]))
     return [
         oid
         for oid in ancestors

@@ -137,12 +137,8 @@ def _list_roles(
 def _list_people(commit: dict[str, Any]) -> Iterator[tuple[str, str, str]]:
     """Yield login, name and email address of the author, the committer and the co-authors."""
     for role in ("author", "committer"):
-        author_or_committer = commit[role] or {}
-        yield (
-            (author_or_committer.get("user") or {}).get("login") or "",
-            author_or_committer.get("name") or "",
-            author_or_committer.get("email") or "",
-        )
+        person = commit[role] or {}
+        yield _user_login(person), person.get("name") or "", person.get("email") or ""
     for name, address in _TRAILER.findall(commit["message"]):
         yield "", name.strip(), address.strip()
 

@@ -110,6 +110,4 @@ def _authenticate_installation(url: str, credentials: Credentials) -> Auth.AppIn
             f"GitHub rejected the credentials of the GitHub App {credentials.app}.",
             "Check that the key belongs to this App, and that the system clock is correct.",
         ) from None
-    except requests.RequestException as error:
-        raise transport.to_transport_error(error, url) from None
     return auth

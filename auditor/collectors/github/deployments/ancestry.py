@@ -7,7 +7,6 @@ from functools import partial
 from itertools import islice
 
 from auditor.analysis.scope.declared import matches_any
-from auditor.collectors.github.api import encode_path
 from auditor.collectors.github.comparisons import IS_CONTAINED, UNRELATED, build_comparison
 from auditor.collectors.github.credentials.granting import is_missing_in_plan
 from auditor.collectors.github.repository import GithubRepository
@@ -85,19 +84,14 @@ class Ancestry:
             hint = "Set a shorter period in `sources.github.since`."
             raise RequestError(reason, hint, code="deployment.too-many-comparisons", hint_type="source")
         self._left -= 1
-        path = f"/{build_comparison(self._find_head(branch), commit)}"
+        head = self._repository.read_branch(branch).value["commit"]["sha"]  # a tag can have the name of the branch
+        path = f"/{build_comparison(str(head), commit)}"
         try:
             return IS_CONTAINED[self._repository.get(path, needs=NEEDS).value["status"]]
         except RequestError as error:
             if error.message.startswith(UNRELATED):
                 return False
             raise
-
-    def _find_head(self, branch: str) -> str:
-        """Return the latest commit of a branch. Its name is ambiguous, because a tag can have the same one."""
-        repository = self._repository
-        read = partial(repository.get, f"/branches/{encode_path(branch)}", needs=NEEDS)
-        return str(repository.once(f"head {branch}", read).value["commit"]["sha"])
 
     def _read_tags(self) -> dict[str, list[str]]:
         by_commit: dict[str, list[str]] = {}

@@ -9,9 +9,15 @@ from msgspec.structs import replace
 from auditor.analysis.scope.recorded_systems import APP_SUFFIX, is_declared_creator, is_declared_environment
 from auditor.collectors.github.changes import history
 from auditor.collectors.github.deployments.ancestry import Ancestry
-from auditor.collectors.github.deployments.records import DeploymentRecord, get_period, has_records, read_once
+from auditor.collectors.github.deployments.records import (
+    DeploymentRecord,
+    find_missing_environment,
+    get_period,
+    has_records,
+    list_environments,
+    read_once,
+)
 from auditor.collectors.github.deployments.runs import get_runs
-from auditor.collectors.github.deployments.selection import find_missing_environment, list_environments
 from auditor.collectors.github.repository import GithubRepository, Item, build_gap
 from auditor.model.facts.deployments import RecordedDeployment
 from auditor.model.facts.hosting import Environment

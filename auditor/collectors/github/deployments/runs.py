@@ -62,7 +62,6 @@ class Runs:
         self._repository = repository
         self._oldest_kept = moment(period.end, days_before=RETENTION_DAYS)
         self._runs: dict[int, WorkflowRun | RequestError] = {}
-        self._reviews: dict[int, list[Review] | RequestError] = {}
         self._summaries: dict[int, summaries.Summary] = {}
 
     def load(self, times: Mapping[int, str]) -> None:
@@ -150,15 +149,10 @@ class Runs:
         is_approved = any(review.environment.lower() == gate.name.lower() for review in approvals or ())
         if approvals is not None and (is_approved or not gate.reviews):  # only the REST API proves a bypass
             return approvals
-        if number not in self._reviews:
-            try:
-                self._reviews[number] = list(self._read_reviews(number))
-            except RequestError as error:
-                self._reviews[number] = _explain(error)
-        reviews = self._reviews[number]
-        if isinstance(reviews, RequestError):
-            raise reviews
-        return reviews
+        try:
+            return self._repository.once(f"reviews {number}", lambda: list(self._read_reviews(number)))
+        except RequestError as error:
+            raise _explain(error) from None
 
     def _find_approvals(self, number: int) -> list[Review] | None:
         """Return the reviews in the summary of a finished run with one attempt, if all are approvals of collaborators

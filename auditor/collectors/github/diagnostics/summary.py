@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from auditor.collectors.github.credentials import limits
+from auditor.collectors.github.credentials import limits, roles
 from auditor.collectors.github.credentials.auth import Credentials
 from auditor.collectors.github.diagnostics import routes
 from auditor.readers.http.response_store import Response
@@ -22,7 +22,6 @@ _TOKENS = {
     "ghu_": "user token of an App",
 }
 _SCOPES = ("repo", "public_repo", "read:org", "write:org", "admin:org")
-_ROLES = {"admin": "admin", "maintain": "maintain", "push": "write", "triage": "triage", "pull": "read"}
 _ERRORS = ("FORBIDDEN", "INSUFFICIENT_SCOPES", "NOT_FOUND", "RESOURCE_LIMITS_EXCEEDED", "MAX_NODE_LIMIT_EXCEEDED")
 
 
@@ -87,9 +86,8 @@ def _describe_access(route: str, response: Response, value: Any) -> Iterator[str
     if granted := response.headers.get("x-oauth-scopes", "").replace(",", " ").split():
         yield f"Scopes: {', '.join(scope for scope in _SCOPES if scope in granted) or 'other'}"
     match route, value:
-        case "/repos/{owner}/{repo}", {"permissions": dict(permissions), "private": is_private}:
-            role = next((role for key, role in _ROLES.items() if permissions.get(key)), "none")
-            yield f"Role in a {'private' if is_private else 'public'} repository: {role}"
+        case "/repos/{owner}/{repo}", {"permissions": dict(), "private": is_private}:
+            yield f"Role in a {'private' if is_private else 'public'} repository: {roles.find_own(value) or 'none'}"
 
 
 def _describe_outcome(route: str, response: Response, value: Any) -> str:

@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from auditor.analysis.scope.services import get_process
 from auditor.collectors.github import environments, moment
 from auditor.collectors.github.accounts.people import People
-from auditor.collectors.github.deployments import Draft, add_commits, add_run, previous_commit, records, selection
+from auditor.collectors.github.deployments import Draft, add_commits, add_run, previous_commit, records
 from auditor.collectors.github.deployments.ancestry import Ancestry
 from auditor.collectors.github.deployments.gates import Gate
 from auditor.collectors.github.deployments.grouping import Group, group_records
@@ -48,7 +48,7 @@ def read(repository: GithubRepository, wanted: Wanted, retention: Retention, gra
     try:
         has_records = records.has_records(repository)
         listed = {fact.name: fact for _, fact in environments.list_facts(repository)} if has_records else {}
-        for name in selection.list_environments(repository) if has_records else ():
+        for name in records.list_environments(repository) if has_records else ():
             deployments += reader.read_environment(listed.get(name) or _build_environment(repository, name))
         unclear = [name for name, environment in listed.items() if environment.production is None]
         if unclear and not reader.has_production:

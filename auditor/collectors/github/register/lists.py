@@ -61,12 +61,12 @@ class ActivityLog:
         """Return the updates that were read."""
         updates = self._all.updates
         last = updates[-1].when if updates else ""
-        known = {_key(update) for update in updates if update.when == last}
+        known = {update.key for update in updates if update.when == last}
         earlier = [
             update
             for listed in self._by_branch.values()
             for update in listed.updates
-            if update.when <= last and _key(update) not in known
+            if update.when <= last and update.key not in known
         ]
         updates = updates + sorted(earlier, key=lambda update: update.when, reverse=True)
         first = [update.after for update in updates[-1:] if self._begins_with_repository()]
@@ -137,10 +137,6 @@ class ActivityLog:
         )
 
 
-def _key(update: BranchUpdate) -> tuple[str, ...]:
-    return update.branch, update.before, update.after, update.when
-
-
 def _earliest_push(pull: Pull) -> str:
     return moment(pull.value["createdAt"], days_before=DRAFT_DAYS)
 
@@ -181,7 +177,7 @@ class MergedPulls:
         merged = Pulls(error=self.error)
         for pull in self._by_number.values():
             if pull.merged_at >= since:
-                merged.merged.setdefault(merge_commit(pull), []).append(pull)
+                merged.merged.setdefault(pull.merge_commit, []).append(pull)
         return merged
 
     def read_until(self, time: str) -> None:
@@ -211,8 +207,3 @@ class MergedPulls:
                 if value["number"] not in self._by_number:
                     self._by_number[value["number"]] = pulls.read_pull(self._repository, at, value)
             yield page["nodes"][-1]["updatedAt"] if page["nodes"] else ""
-
-
-def merge_commit(pull: Pull) -> str:
-    """Return the commit with which a pull request entered its base branch."""
-    return str((pull.value["mergeCommit"] or {}).get("oid") or pull.value["headRefOid"])

@@ -12,7 +12,7 @@ from auditor.collectors.github.changes.entries import Entry, Sources
 from auditor.collectors.github.changes.history import Branches
 from auditor.collectors.github.changes.pulls import Pull
 from auditor.collectors.github.register.commits import BranchCommits, Commits
-from auditor.collectors.github.register.lists import ActivityLog, MergedPulls, merge_commit
+from auditor.collectors.github.register.lists import ActivityLog, MergedPulls
 from auditor.collectors.github.repository import GithubRepository
 from auditor.model.evidence import Period
 from auditor.model.facts.hosting import UNKNOWN_ACTOR
@@ -23,7 +23,6 @@ CLOCK_DIFFERENCE = timedelta(minutes=10)
 """How much the time of a merge can differ between the pull request and the activity log."""
 REMOVED_SEARCH_DAYS = 90
 """How much older than its push the date of a commit can be before it counts as removed from the branch."""
-_SEVERITY = ("pull request", None, "push", "force push")
 
 
 @dataclass
@@ -104,7 +103,7 @@ class Population:
                     update.before == change.entry.commit and update.when < change.when for update in all_updates
                 )
                 key = change.entry.commit, change.pull.number if change.pull is not None else 0
-                changes[key] = max(changes.get(key, change), change, key=lambda one: _SEVERITY.index(one.entry.way))
+                changes[key] = max(changes.get(key, change), change, key=lambda one: one.entry.severity)
         return sorted(changes.values(), key=lambda change: (change.when, -commits.distance(change.entry.commit)))
 
     def _gather_sources(self, branch: str, since: str) -> Sources:
@@ -127,8 +126,8 @@ class Population:
         ]
         updates: list[BranchUpdate] = []
         for pull in sorted(merged, key=lambda pull_: (pull_.merged_at, pull_.number)):
-            before = updates[-1].after if updates else merge_commit(pull)
-            updates.append(BranchUpdate(branch, "", before, merge_commit(pull), pull.merged_at, "", pull.at))
+            before = updates[-1].after if updates else pull.merge_commit
+            updates.append(BranchUpdate(branch, "", before, pull.merge_commit, pull.merged_at, "", pull.at))
         return updates[::-1]
 
     def _group(self, sources: Sources, branch: str, updates: list[BranchUpdate]) -> Iterator[Change]:

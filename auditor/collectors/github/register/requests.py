@@ -2,13 +2,13 @@
 an unknown value."""
 
 import contextlib
-import logging
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from typing import Any
 
 from auditor.collectors.github.api import Api
 from auditor.collectors.github.repository import GithubRepository
+from auditor.collectors.github.steps import explain_format
 from auditor.model.readings import Unread
 from auditor.readers.http.errors import RETRY_HINT, RequestError
 from auditor.readers.http.rate_limits import server_time
@@ -16,8 +16,6 @@ from auditor.readers.http.response_store import Response
 from auditor.readers.text import redact
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.times import format_time
-
-log = logging.getLogger("auditor")
 
 _CHANGING = frozenset({"reviews", "timelineItems"})
 """Queries of ordinary audits whose stored responses are not reused, because a late review changes them."""
@@ -123,6 +121,4 @@ def stopping_on_errors() -> Iterator[None]:
     except RequestError as error:
         raise Interrupted(error) from None
     except (LookupError, TypeError, ValueError, AttributeError) as error:
-        log.debug("a response of GitHub", exc_info=True)
-        reason = f"GitHub returned data in an unexpected format ({type(error).__name__})."
-        raise Interrupted(RequestError(reason, "Run the command again with `-vv` and report the output.")) from None
+        raise Interrupted(explain_format(error)) from None
