@@ -105,8 +105,7 @@ def _is_cache_key(key: str) -> bool:
     if len(key) > _MAX_KEY_LENGTH:
         return False
     tokens = list(_KEY_EXPRESSION.finditer(key))
-    edges = [0, *(edge for token in tokens for edge in token.span()), len(key)]
-    literals = [key[start:end] for start, end in zip(edges[::2], edges[1::2], strict=True)]
+    literals = _KEY_EXPRESSION.split(key)[::3]  # the two groups of each expression are between them
     if any("{{" in literal for literal in literals) or len(tokens) > 5:
         return False
     if tokens and not all(_KEY_LITERAL.fullmatch(literal) for literal in literals):

@@ -150,12 +150,15 @@ def _file_facts(
         return None if not remarks_of_field and field in file.incomplete_fields else remarks_of_field
 
     refused, ignored = remarks(file.refused + file.refused_on_apply, "refused"), remarks(file.ignored, "ignored")
-    if not refused and folder_problem:
+    if not refused and (folder_problem or file.unclear):
         refused = None
-        yield from _rejected_folder_gaps(folder_problem, identity, pipeline, document)
-    elif not refused and file.unclear:
-        refused = None
-        yield from _unclear_file_gaps(file, identity, pipeline, document)
+        if folder_problem:
+            gap = _rejected_folder_gap(folder_problem, identity, document)
+        else:
+            gap = _unclear_file_gap(file, identity, document)
+        yield gap
+        if pipeline:
+            yield replace(gap, kind="pipeline", path=pipeline, unapplied=True)
     for kind, value in (("pipeline_file.refused", refused), ("pipeline_file.ignored", ignored)):
         if value is None and not ((folder_problem or file.unclear) and kind == "pipeline_file.refused"):
             reason = (
@@ -177,28 +180,22 @@ def _file_facts(
         yield from _rejected_file_gaps(refused, identity, pipeline)
 
 
-def _rejected_folder_gaps(problem: str, identity: str, pipeline: str, document: Document) -> Iterator[Gap]:
-    """Yield the gaps of a file without problems in a folder that gocdnext rejects."""
+def _rejected_folder_gap(problem: str, identity: str, document: Document) -> Gap:
+    """Return the gap of a file without problems in a folder that gocdnext rejects."""
     reason = f"gocdnext loads no pipeline of this folder: {problem}."
     hint = "Correct the folder first (pipelines.honoured_keys)."
     values, source = list_cited(problem), document.source
-    gap = Gap("pipeline_file.refused", identity, reason, "pipeline.rejected-folder", values, source=source, hint=hint)
-    yield gap
-    if pipeline:
-        yield replace(gap, kind="pipeline", path=pipeline, unapplied=True)
+    return Gap("pipeline_file.refused", identity, reason, "pipeline.rejected-folder", values, source=source, hint=hint)
 
 
-def _unclear_file_gaps(file: PipelineFile, identity: str, pipeline: str, document: Document) -> Iterator[Gap]:
-    """Yield the gaps of a file with unknown syntax. gocdnext may reject it, or it may change what the jobs do."""
+def _unclear_file_gap(file: PipelineFile, identity: str, document: Document) -> Gap:
+    """Return the gap of a file with unknown syntax. gocdnext may reject it, or it may change what the jobs do."""
     at = files.locate_in(document, file.unclear[0].at)
     messages = [each.message for each in sort_and_limit(file.unclear)]
     reason = sentence(f"It is unknown whether gocdnext supports this: {'; '.join(messages)}")
     hint = f"Correct the file, unless a version of gocdnext after {file.version} has added this syntax."
     topic = Topic(id=build_id(identity, "unknown-syntax"), known="\n".join(list_cited(reason)))
-    gap = gap_at(at, "pipeline_file.refused", identity, reason, "pipeline.unknown-syntax", hint=hint, topic=topic)
-    yield gap
-    if pipeline:
-        yield replace(gap, kind="pipeline", path=pipeline, unapplied=True)
+    return gap_at(at, "pipeline_file.refused", identity, reason, "pipeline.unknown-syntax", hint=hint, topic=topic)
 
 
 def _oversized_folder_facts(

@@ -19,7 +19,7 @@ _NAME = re.compile(r"[A-Za-z_][A-Za-z0-9_]*")
 _WITH_NAMESPACE = re.compile(r"(vars|secrets)\.([A-Za-z_][A-Za-z0-9_]*)")
 _OUTPUT = re.compile(r"needs\.([A-Za-z0-9_-]+)\.outputs\.([a-z][a-zA-Z0-9_-]*)")
 _CELL = re.compile(r"needs\.([A-Za-z0-9_-]+)\.matrix\[([^\[\]]{1,512})\]\.outputs\.([a-z][a-zA-Z0-9_-]*)")
-_SHELL = re.compile(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)|([A-Za-z_][A-Za-z0-9_]*))")
+_SHELL = re.compile(r"\$(?:\{([A-Za-z_][A-Za-z0-9_]*)\}?|([A-Za-z_][A-Za-z0-9_]*))")
 _SPACE = " \t\n\f\r"
 
 
@@ -94,12 +94,7 @@ def _parse_expression(body: str, raw: str, start: int) -> Reference:
 
 def _find_variables(source: str) -> Iterator[Reference]:
     for match in _SHELL.finditer(source):
-        if match[2] is not None:
-            yield Reference("variable", match[0], match.start(), name=match[2])
-        elif source[match.end() : match.end() + 1] == "}":
-            yield Reference("variable", match[0] + "}", match.start(), name=match[1])
-        else:
-            yield Reference("variable", match[0], match.start(), name=match[1])
+        yield Reference("variable", match[0], match.start(), name=match[1] or match[2])
 
 
 class JobText(Struct, frozen=True):

@@ -8,7 +8,7 @@ from auditor.collectors.gocdnext.build import non_null
 from auditor.collectors.gocdnext.catalogue import load_manifests
 from auditor.collectors.gocdnext.expressions import find_references
 from auditor.collectors.gocdnext.pipeline import UNCLEAR, Job, Pipeline, Plugin, text_of
-from auditor.collectors.gocdnext.plugins import notification_jobs, plugin_of_notification, variable_name
+from auditor.collectors.gocdnext.plugins import notification_jobs, variable_name
 from auditor.collectors.gocdnext.unresolved_references import find_in_pipeline_variables, find_unresolved_references
 from auditor.readers.text.located import Diagnostic, key_position, position_of
 from auditor.readers.text.yaml import Node
@@ -52,15 +52,15 @@ def find_in_pipeline(pipeline: Pipeline, version: Version) -> Iterator[Diagnosti
         if job.plugin is not None:
             yield from _find_in_plugin(job, job.plugin, version)
         yield from find_unresolved_references(job, pipeline, version)
-    for job in notification_jobs(pipeline, version):
+    notifications = notification_jobs(pipeline, version)
+    for job in notifications:
         yield from find_unresolved_references(job, pipeline, version)
     yield from find_in_pipeline_variables(pipeline, version)
     if version != "documented":
         yield from _find_unset_variables(pipeline, version)
-        for notification in pipeline.notifications or ():
-            plugin = plugin_of_notification(notification, version)
-            if plugin is not None:
-                yield from _find_unknown_inputs(plugin, version)
+        for job in notifications:
+            if job.plugin is not None:
+                yield from _find_unknown_inputs(job.plugin, version)
 
 
 def _find_in_job(job: Job) -> Iterator[Diagnostic]:
@@ -182,14 +182,11 @@ def find_apply_errors(pipeline: Pipeline, version: Version) -> Iterator[Diagnost
         for stage in pipeline.stages
         if stage.text.startswith(_RESERVED_PREFIX)
     )
-    plugins = [(job.name, job.at, job.plugin) for job in pipeline.jobs.values()]
-    plugins += [
-        ("", notification.at, plugin_of_notification(notification, version))
-        for notification in pipeline.notifications or ()
-    ]
-    for name, at, plugin in plugins:
-        if name.startswith(_RESERVED_PREFIX):
-            yield Diagnostic("reserved-name", f'job "{clip(name)}" has a name reserved for compliance policies', at)
+    for job in (*pipeline.jobs.values(), *notification_jobs(pipeline, version)):
+        if job.name.startswith(_RESERVED_PREFIX):
+            message = f'job "{clip(job.name)}" has a name reserved for compliance policies'
+            yield Diagnostic("reserved-name", message, job.at)
+        plugin = job.plugin
         if plugin is None or plugin.manifest is None or plugin.identity.catalogue_name != plugin.manifest.name:
             continue
         for key in plugin.written_inputs:

@@ -11,7 +11,7 @@ from collections.abc import Mapping
 
 from auditor.collectors.gocdnext import Version
 from auditor.collectors.gocdnext.catalogue import load_manifests
-from auditor.collectors.gocdnext.pipeline import Job, Notification, Pipeline, Plugin, PluginIdentity
+from auditor.collectors.gocdnext.pipeline import Job, Pipeline, Plugin, PluginIdentity
 from auditor.readers.text.images import split
 from auditor.readers.text.located import Text
 from auditor.readers.text.text_cache import cache_by_text
@@ -30,26 +30,19 @@ def parse_identity(reference: str) -> PluginIdentity:
     return PluginIdentity(last.removeprefix(_IMAGE_PREFIX), tag if digest else suffix or tag, digest, last)
 
 
-def plugin_of(job: Job, version: Version, pipeline: Pipeline | None = None) -> Plugin | None:
+def plugin_of(job: Job, version: Version, pipeline: Pipeline) -> Plugin | None:
     """Return the plugin that a job runs. Return None for a script, an approval gate, or a job that runs nothing.
 
     `pipeline`: the pipeline whose variables also apply to the job.
     """
     if job.approval is not None:
         return None
-    environment = _plugin_variables(job, pipeline.variables if pipeline is not None else {})
+    environment = _plugin_variables(job, pipeline.variables)
     if job.uses is not None and job.uses.text.strip():
         return _build_plugin(job.uses, job.inputs, environment, version)
     if job.image is not None and job.image.text and job.settings is not None and not job.script:
         return _build_plugin(job.image, job.settings, environment, version)
     return None
-
-
-def plugin_of_notification(notification: Notification, version: Version) -> Plugin | None:
-    """Return the plugin that a notification runs."""
-    if notification.uses is None or not notification.uses.text.strip():
-        return None
-    return _build_plugin(notification.uses, notification.inputs, {}, version)
 
 
 def notification_jobs(pipeline: Pipeline, version: Version) -> list[Job]:

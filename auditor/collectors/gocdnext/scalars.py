@@ -98,13 +98,6 @@ def duration(text: str) -> float | None:
     rest = text[1:] if text[:1] in {"-", "+"} else text
     if rest == "0":
         return 0.0
-    if not rest or len(rest) > _MAX_LENGTH:
+    if not rest or len(rest) > _MAX_LENGTH or _DURATION.sub("", rest):
         return None
-    total, at = 0.0, 0
-    while at < len(rest):
-        part = _DURATION.match(rest, at)
-        if part is None:
-            return None
-        total += float(part[1]) * _SECONDS[part[2]]
-        at = part.end()
-    return sign * total
+    return sign * sum(float(amount) * _SECONDS[unit] for amount, unit in _DURATION.findall(rest))

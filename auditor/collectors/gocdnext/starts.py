@@ -95,10 +95,8 @@ def _build_start(cause: Cause, at: At, branches: tuple[str, ...], paths: tuple[s
 
 def _starts_from_material(material: Material) -> list[Start]:
     fields, at = material.fields, material.at
-    if material.kind == "manual":
-        return [Start(cause="manual", at=at, declared_in="material")]
-    if material.kind == "cron":
-        return [Start(cause="schedule", at=at, declared_in="material")]
+    if material.kind in {"manual", "cron"}:
+        return [Start(cause=CAUSES[material.kind], at=at, declared_in="material")]
     if material.kind == "upstream":
         upstream = f"{material.value('pipeline')}/{material.value('stage')}"
         return [Start(cause="upstream", at=at, declared_in="material", upstream=upstream)]

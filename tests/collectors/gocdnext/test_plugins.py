@@ -31,7 +31,7 @@ def test_digests_pin():
 
 def test_inputs_fall_back_to_defaults(job):
     """Missing inputs have the default value."""
-    plugin = plugin_of(job("uses: gocdnext/buildx@v1\nwith: {image: i}").pipeline.jobs["j"], "0.93")
+    plugin = job("uses: gocdnext/buildx@v1\nwith: {image: i}").pipeline.jobs["j"].plugin
     assert [plugin.value(name) for name in ("image", "push", "tags", "registry", "nonsense")] == [
         "i",
         "true",
@@ -43,12 +43,10 @@ def test_inputs_fall_back_to_defaults(job):
 
 def test_the_legacy_form_is_a_plugin_without_a_script(job):
     """`image` with `settings` runs the entry point of the image, unless there is a script."""
-    legacy = plugin_of(
-        job("image: ghcr.io/klinux/gocdnext-plugin-helm:v1\nsettings: {command: x}").pipeline.jobs["j"], "0.93"
-    )
+    legacy = job("image: ghcr.io/klinux/gocdnext-plugin-helm:v1\nsettings: {command: x}").pipeline.jobs["j"].plugin
     assert (legacy.name, legacy.value("command")) == ("helm", "x")
-    assert plugin_of(job("image: a\nsettings: {b: c}\nscript: [x]").pipeline.jobs["j"], "0.93") is None
-    assert plugin_of(job("image: a").pipeline.jobs["j"], "0.93") is None
+    assert job("image: a\nsettings: {b: c}\nscript: [x]").pipeline.jobs["j"].plugin is None
+    assert job("image: a").pipeline.jobs["j"].plugin is None
 
 
 def test_the_catalogue_says_what_0_93_has():

@@ -44,7 +44,7 @@ def gate_facts(project: Project, deployed: Sequence[AuthoredCommit], outage: Mis
         except Missing as error:
             yield error.gap("server_gate", identity)
             continue
-        current, reviewed = _production_gates(definition), _gates_in_git(project, name)
+        current, reviewed = definition.gates_before(definition.production_jobs), _gates_in_git(project, name)
         for gate, approval in (reviewed | current).items():
             fields = Fields("server_gate", f"{identity}/{gate}")
             at = definition.locate(approval.at if gate in current else definition.pipeline.at)
@@ -57,11 +57,6 @@ def gate_facts(project: Project, deployed: Sequence[AuthoredCommit], outage: Mis
             yield from fields.gaps
 
 
-def _production_gates(definition: Definition) -> dict[str, Approval]:
-    gates = (gate for job in definition.production_jobs for gate in definition.gates_before(job))
-    return {gate.name: gate.approval for gate in gates if gate.approval is not None}
-
-
 def _group_names(approval: Approval) -> list[str]:
     return [group.text.strip() for group in approval.groups]
 
@@ -72,7 +67,7 @@ def _gates_in_git(project: Project, pipeline: str) -> dict[str, Approval]:
         definition = project.repository.pipelines().get(pipeline)
     except Missing:  # `server_pipeline.differences` has the gap
         return {}
-    return {} if definition is None else _production_gates(definition)
+    return {} if definition is None else definition.gates_before(definition.production_jobs)
 
 
 def _build_gate(

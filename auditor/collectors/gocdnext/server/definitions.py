@@ -1,5 +1,6 @@
 """One version of a pipeline, from Git or from the server, and what its jobs do to production."""
 
+from collections.abc import Iterable
 from functools import cached_property, partial
 
 from auditor.analysis.production.decision import decide
@@ -10,7 +11,7 @@ from auditor.collectors.gocdnext import Version, files
 from auditor.collectors.gocdnext.context import PipelineContext
 from auditor.collectors.gocdnext.graph import JobOrder
 from auditor.collectors.gocdnext.jobs import analyze_jobs, job_facts
-from auditor.collectors.gocdnext.pipeline import Job, Pipeline
+from auditor.collectors.gocdnext.pipeline import Approval, Pipeline
 from auditor.evidence.context import CollectContext
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.actions import Touch
@@ -113,9 +114,10 @@ class Definition:
         """Return whether a job changes production, or runs after a job that does."""
         return any(job == name or self.order.precedes(job, name) for job in self.production_jobs)
 
-    def gates_before(self, name: str) -> list[Job]:
-        """Return the approval gates that a job waits for."""
-        return [job for job in self.order.jobs_before(name) if job.is_gate]
+    def gates_before(self, names: Iterable[str]) -> dict[str, Approval]:
+        """Return the approval gates that one of these jobs waits for, by name."""
+        jobs = (job for name in names for job in self.order.jobs_before(name))
+        return {job.name: job.approval for job in jobs if job.approval is not None}
 
 
 type Definitions = dict[str, Definition]

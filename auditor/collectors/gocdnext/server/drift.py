@@ -206,7 +206,7 @@ def _contents(job: Job) -> dict[str, object]:
     if job.is_gate:
         timeout = _text(job.timeout).lower()
         return {"timeout": "never" if timeout in {"never", "off"} else duration(timeout) if timeout else None}
-    plugin, inputs = _plugin(job)
+    plugin, inputs = (_text(job.plugin.reference), job.plugin.written_inputs) if job.plugin is not None else ("", {})
     deploy = job.deploy
     return {
         "uses": plugin if "@sha256:" in plugin else plugin.replace("@", ":"),
@@ -222,15 +222,6 @@ def _contents(job: Job) -> dict[str, object]:
         "deploy.target": _filled_texts(deploy.target or {}) if deploy is not None else {},
         "parallel": {name: [*map(_text, values)] for name, values in (job.matrix or {}).items()},
     }
-
-
-def _plugin(job: Job) -> tuple[str, Mapping[str, Text]]:
-    """Return the plugin of a job, or "", and its inputs. `with` applies only to `uses`, and `settings` to `image`."""
-    if _text(job.uses):
-        return _text(job.uses), job.inputs
-    if _text(job.image) and job.settings is not None and not job.script:
-        return _text(job.image), job.settings
-    return "", {}
 
 
 def _text(value: Text | None) -> str:

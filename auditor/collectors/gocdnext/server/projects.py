@@ -1,6 +1,7 @@
 """Find the project of a repository on the server, and read its pipelines and runs."""
 
 from collections.abc import Iterator
+from contextlib import suppress
 from datetime import datetime, timedelta
 from functools import partial
 from itertools import islice
@@ -145,14 +146,10 @@ class Project:
     def readable_definitions(self) -> Iterator[Definition]:
         """Yield the definitions on the server and those of the default branch, as far as they can be read."""
         for read in self._definitions.values():
-            try:
+            with suppress(Missing):
                 yield read()
-            except Missing:
-                continue
-        try:
+        with suppress(Missing):
             yield from self.repository.pipelines().values()
-        except Missing:
-            return
 
     def _read_definition(self, name: str) -> Definition:
         path = path_of("pipelines", self.pipelines[name].id, "yaml")

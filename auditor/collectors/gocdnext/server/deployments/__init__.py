@@ -82,11 +82,7 @@ class _Builder:
 
     def facts(self) -> Iterator[Yielded]:
         deployment, fields = self.deployment, self.fields
-        try:
-            passage = self.passage()
-        except Missing as error:
-            passage = Passage()
-            fields.add_gap("gates", error)
+        passage = fields.read("gates", self.passage) or Passage()
         commit = ""
         with contextlib.suppress(Missing):
             commit = deployment.context().commit

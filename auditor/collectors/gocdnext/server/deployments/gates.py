@@ -117,7 +117,7 @@ def _expected_gates(job: JobRun | None, deployment: PastDeployment) -> dict[str,
     if git is None:
         return {}
     names = [job.name] if job is not None and job.name in git.pipeline.jobs else list(git.deploying_jobs)
-    return {gate.name: gate.approval for name in names for gate in git.gates_before(name) if gate.approval is not None}
+    return git.gates_before(names)
 
 
 def _precedes(gate: JobRun, job: JobRun | None, context: RunContext) -> bool:
@@ -164,13 +164,8 @@ def _check_label(gate: PassedGate, context: RunContext, project: Project) -> Pas
 
 def _production_approvals(project: Project) -> list[Approval]:
     """Return the gates before production in Git. They also apply to a pipeline that exists only on the server."""
-    return [
-        gate.approval
-        for definition in project.repository.pipelines().values()
-        for name in definition.deploying_jobs
-        for gate in definition.gates_before(name)
-        if gate.approval is not None
-    ]
+    definitions = project.repository.pipelines().values()
+    return [approval for each in definitions for approval in each.gates_before(each.deploying_jobs).values()]
 
 
 def require_history(context: RunContext) -> None:
