@@ -13,7 +13,6 @@ the purpose of the secrets that it passes. In this job, `KUBECONFIG` is a deploy
 
 import re
 from collections.abc import Iterable
-from typing import NamedTuple
 
 from msgspec import Struct
 
@@ -42,14 +41,6 @@ class Runner(Struct, frozen=True):
     """The secrets that an unread workflow may not need for its login, because it can request OIDC tokens."""
     gitops_keys: tuple[str, ...] = ()
     """The secrets with which an unread workflow commits manifests."""
-
-
-class _PassedSecret(NamedTuple):
-    """A secret that a job passes to a called workflow."""
-
-    name: str
-    parameter: str
-    """Its key in `secrets` or `with` of the job."""
 
 
 def describe_runner(lookup: Lookup, *, has_identity: bool) -> Runner:
@@ -82,7 +73,7 @@ def _list_possible_keys(lookup: Lookup) -> frozenset[str]:
         logs_in_to_server = names_server and "SSH" in f"{name} {parameter}".upper()
         if logs_in_to_server or names_deployment_key(name) or names_deployment_key(parameter):
             deployment_keys.add(name)
-    return frozenset(secret.name for secret in secrets) - deployment_keys
+    return frozenset(name for name, _ in secrets) - deployment_keys
 
 
 def _list_gitops_keys(lookup: Lookup) -> tuple[str, ...]:
@@ -98,9 +89,6 @@ def _list_gitops_keys(lookup: Lookup) -> tuple[str, ...]:
     return tuple(sorted(name for name in names if is_confidential(name) and not is_harmless(name)))
 
 
-def _list_passed_secrets(parameters: Iterable[tuple[str, Text]], lookup: Lookup) -> list[_PassedSecret]:
-    """Return the secrets in the values of some parameters."""
-    secrets = []
-    for parameter, value in parameters:
-        secrets += [_PassedSecret(name, parameter) for name in find_secrets(value.text, lookup)]
-    return secrets
+def _list_passed_secrets(parameters: Iterable[tuple[str, Text]], lookup: Lookup) -> list[tuple[str, str]]:
+    """Return each secret in the values of some parameters, with the name of its parameter."""
+    return [(name, parameter) for parameter, value in parameters for name in find_secrets(value.text, lookup)]

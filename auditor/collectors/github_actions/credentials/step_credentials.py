@@ -17,9 +17,9 @@ from auditor.analysis.vocabulary.secrets import (
 )
 from auditor.collectors.github_actions.credentials import key_uses
 from auditor.collectors.github_actions.credentials.chained_roles import list_script_logins
+from auditor.collectors.github_actions.credentials.cloud_logins import list_passed_roles, list_provider_roles
 from auditor.collectors.github_actions.credentials.key_uses import Received
 from auditor.collectors.github_actions.credentials.kubeconfigs import Kubeconfig
-from auditor.collectors.github_actions.credentials.passed_roles import list_passed_roles, list_provider_roles
 from auditor.collectors.github_actions.credentials.registry_keys import MAX_LOGINS, RegistryLogin, list_registry_logins
 from auditor.collectors.github_actions.credentials.secrets import find_secrets
 from auditor.collectors.github_actions.parsing.workflow import Step

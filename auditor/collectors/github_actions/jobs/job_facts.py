@@ -30,7 +30,6 @@ from msgspec.structs import replace
 
 from auditor.analysis.production.mentions import UNDECLARED
 from auditor.analysis.production.other_stages import omit_other_stages
-from auditor.analysis.scope.declared import on_production
 from auditor.analysis.steps.images.implied_images import (
     builds_for_tests,
     disables_push,
@@ -64,7 +63,7 @@ from auditor.collectors.github_actions.inputs.value_inputs import (
 from auditor.collectors.github_actions.jobs.analyzed import AnalyzedJob, Repository
 from auditor.collectors.github_actions.jobs.certain_checks import name_check
 from auditor.collectors.github_actions.jobs.earlier_jobs import EarlierJobs
-from auditor.collectors.github_actions.jobs.job_gates import find_gates, is_preview_job
+from auditor.collectors.github_actions.jobs.job_gates import find_gates, has_production_touch, is_preview_job
 from auditor.collectors.github_actions.jobs.job_results import list_ignored_failures
 from auditor.collectors.github_actions.jobs.legs import (
     find_stage_key,
@@ -101,7 +100,7 @@ def job_facts(
     `identity`: the ID of the pipeline. `pushed`: the images that the workflows of the repository push.
     """
     earlier_jobs = connect_jobs(jobs, pipeline, identity, repository.scope, pushed)
-    has_production = any(_changes_production(job.actions.touches, repository) for job in jobs)
+    has_production = any(has_production_touch(job.actions.touches, repository) for job in jobs)
     undecided = undecided_starts.find_undecided_jobs(pipeline.graph, repository.create_files())
     for job in jobs:
         job.has_undecided_start = job.node.id in undecided
@@ -109,10 +108,6 @@ def job_facts(
         records = _build_job(job, earlier_jobs, pipeline, identity, repository, publication)
         yield from without_requests(records, job.signs.context)
     yield from call_facts(pipeline.graph, identity)
-
-
-def _changes_production(touches: list[Touch] | None, repository: Repository) -> bool:
-    return any(on_production(touch, repository.scope) for touch in touches or ())
 
 
 def _classify_publication(job: AnalyzedJob, pipeline: Pipeline, *, has_production: bool) -> Publication:
@@ -171,7 +166,7 @@ def _build_job(
     yield from _list_unread_actions(job, pipeline, repository)
 
     # Approval gates
-    changes_production = _changes_production(touches, repository)
+    changes_production = has_production_touch(touches, repository)
     is_preview = not changes_production and is_preview_job(job)
     can_avoid_gate = (  # free text can be the name of an environment without reviewers
         authentication.method == "identity"
@@ -268,7 +263,7 @@ def _complete_inputs(
     if repository.scope is not UNDECLARED:  # the scope is not assumed from inputs
         actions.inputs = list(list_job_inputs(job, earlier_jobs, pipeline, repository))
     has_upload = any(upload.what != "layers" for upload in actions.uploads)
-    is_delivery = _changes_production(actions.touches, repository) or has_upload
+    is_delivery = has_production_touch(actions.touches, repository) or has_upload
     actions.inputs = outsiders.complete(actions.inputs, changes_production=is_delivery)
     is_privileged = job.secrets or job.node.job.inherits_secrets or list_token_writes(job.node) or is_delivery
     if not is_privileged or not outsiders.uncertainties:

@@ -59,16 +59,17 @@ def find_gates(
         hint = "Use an input of type `choice`, or one job for each environment with its literal name."
         return job_gap(job.id, "gates", reason, hint, location, "job.unknown-environment", values=(owner.id,))
     names = list(filter(None, distinct))
-    for call in required if not names and _changes_production(touches, repository) else ():
-        if _changes_production(call.actions.touches, repository):
+    for call in required if not names and has_production_touch(touches, repository) else ():
+        if has_production_touch(call.actions.touches, repository):
             reason = f"{call.node.problem}. The job waits for this deployment, which may require an approval"
             hint, at = call.node.hint, call.node.job.at
             return job_gap(job.id, "gates", reason, hint, at, "job.unread-approval", hint_type=call.node.hint_type)
     return [join_id(repository.name, f"environments/{name}") for name in names]
 
 
-def _changes_production(touches: list[Touch], repository: Repository) -> bool:
-    return any(on_production(touch, repository.scope) for touch in touches)
+def has_production_touch(touches: list[Touch] | None, repository: Repository) -> bool:
+    """Return whether one of the touches is on production."""
+    return any(on_production(touch, repository.scope) for touch in touches or ())
 
 
 def _has_preview_environment(lookup: Lookup) -> bool:

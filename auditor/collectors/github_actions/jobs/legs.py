@@ -13,18 +13,19 @@ from auditor.analysis.vocabulary.purposes import names_other_work, stages_of_nam
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
 from auditor.collectors.github_actions.calls.expand import JobNode
 from auditor.collectors.github_actions.events.events import Event
-from auditor.collectors.github_actions.jobs.computed_legs import MAX_LEGS, list_computed_legs
 from auditor.collectors.github_actions.jobs.targets import find_target_choice
 from auditor.collectors.github_actions.parsing.workflow import Job
 from auditor.collectors.github_actions.values.conditions import is_possible
 from auditor.collectors.github_actions.values.lookup import Lookup, RunContext, leg_key, unite
 from auditor.readers.github_expressions import ANY_STATUS, Anything, Prefix, Values, known
+from auditor.readers.github_expressions.values import Member
 from auditor.readers.text.located import Text
 
 _NAME = re.compile(r"[\w-]+")
 _SEPARATOR = re.compile(r"[./_-]")
 _COMPLEX = (dict, list, Prefix, Anything)
 _INPUT = re.compile(r"\s*\$\{\{\s*(?:github\.event\.)?inputs\.([\w-]+)\s*\}\}\s*", re.IGNORECASE)
+MAX_LEGS = 32
 
 
 class EnvironmentLegs(Struct, frozen=True):
@@ -265,3 +266,34 @@ def environment_names(values: Values) -> tuple[str, ...]:
     )
     names = tuple(dict.fromkeys(text.strip() for text in texts if isinstance(text, str)))
     return names if len(texts) == len(values.options) and all(isinstance(text, str) for text in texts) else ()
+
+
+def list_computed_legs(lookup: Lookup) -> list[dict[str, Member]]:
+    """Return the values of each job of a matrix such as `fromJSON(needs.plan.outputs.matrix)`, [] if they are unknown or
+    too many. `exclude` is ignored."""
+    matrix = lookup.node.job.matrix
+    computed = {key: text for key, text in matrix.computed.items() if ":" not in key} if matrix is not None else {}
+    if computed:
+        options = itertools.product(*(lookup.value_of(text).options for text in computed.values()))
+        documents: list[object] = [
+            dict(zip(computed, values, strict=True)) for values in itertools.islice(options, MAX_LEGS + 1)
+        ]
+    else:
+        whole = matrix.computed.get(":0") if matrix is not None else None
+        documents = list(lookup.value_of(whole).options) if whole is not None else []
+    expanded = list(map(_expand, documents))
+    legs = [leg for each in expanded for leg in each]
+    return legs if all(expanded) and len(legs) <= MAX_LEGS else []
+
+
+def _expand(matrix: object) -> list[dict[str, Member]]:
+    """Return the jobs of a matrix that has either lists of values or `include`, [] for any other one."""
+    if not isinstance(matrix, dict) or not all(isinstance(values, list) for values in matrix.values()):
+        return []
+    vectors = {key.lower(): values for key, values in matrix.items() if key != "exclude"}
+    if "include" in vectors:
+        legs = vectors["include"]
+        is_plain = len(vectors) == 1 and all(isinstance(leg, dict) for leg in legs)
+        return [{key.lower(): value for key, value in leg.items()} for leg in legs] if is_plain else []
+    combinations = itertools.islice(itertools.product(*vectors.values()), MAX_LEGS + 1)
+    return [dict(zip(vectors, values, strict=True)) for values in combinations]

@@ -15,7 +15,6 @@ A *touch* is an action on an external system, such as a deployment. It is `unrea
 """
 
 import re
-from typing import NamedTuple
 
 from msgspec.structs import replace
 
@@ -53,14 +52,6 @@ _UNIQUE = re.compile(r"github\.(?:run_id|run_number|sha)\b")
 _REF = re.compile(r"github\.ref(?:_name)?\b")
 
 
-class _JobWithEarlier(NamedTuple):
-    """A job, and what is certain to have happened when it starts."""
-
-    job: AnalyzedJob
-    earlier: list[Actions]
-    """The effects of the jobs whose failure prevents it from starting."""
-
-
 def connect_jobs(
     jobs: list[AnalyzedJob], pipeline: Pipeline, identity: str, scope: Scope, pushed: PushedImages
 ) -> EarlierJobs:
@@ -75,7 +66,7 @@ def connect_jobs(
     across_jobs.mark_released([job.actions for job in jobs], causes, scope)
 
     earlier_jobs = EarlierJobs(jobs, pipeline.graph)
-    with_earlier = [_JobWithEarlier(job, earlier_jobs.list_stopping_actions(job)) for job in jobs]
+    with_earlier = [(job, earlier_jobs.list_stopping_actions(job)) for job in jobs]
     for job, earlier in with_earlier:
         _add_earlier_images(job, earlier, pushed)
     _add_other_images(jobs, pipeline, identity, scope, pushed)

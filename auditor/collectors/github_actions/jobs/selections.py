@@ -9,8 +9,7 @@ from auditor.analysis.production.signs import Selection
 from auditor.analysis.tools.suggestions import TARGET_INPUTS
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.collectors.github_actions.credentials.job_secrets import list_secrets
-from auditor.collectors.github_actions.jobs.computed_legs import MAX_LEGS
-from auditor.collectors.github_actions.jobs.legs import can_run
+from auditor.collectors.github_actions.jobs.legs import MAX_LEGS, can_run
 from auditor.collectors.github_actions.jobs.targets import names_environment_input
 from auditor.collectors.github_actions.parsing.workflow import Action
 from auditor.collectors.github_actions.values.lookup import Lookup
