@@ -461,8 +461,10 @@ class Actions(Struct):
     """Commands that restore the previous version after a failed smoke test."""
     failure_handlers: set[Command] = set()
     """Commands that run between a failed smoke test and the failure of the job."""
-    has_formatted: bool = False
-    """Whether a formatter ran whose changes or output a later command can test."""
+    formatter_runs: int = 0
+    """The number of formatters that wrote files. They are no checks, but a later command can test their changes."""
+    has_format_listing: bool = False
+    """Whether a formatter listed unformatted files, so that a later command can test its output."""
     has_own_cluster: bool = False
     """Whether the job created a temporary cluster."""
     has_services: bool = False

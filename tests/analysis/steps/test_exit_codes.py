@@ -45,6 +45,13 @@ pnpm --filter web exec eslint .
 gofmt -l . | (! grep .)
 pylint --fail-under=0 --fail-on=E app
 ./gradlew spotlessApply detekt
+./gradlew spotlessApply pmdMain
+mvn fmt:format checkstyle:check
+sbt scalafmtCheckAll
+terraform fmt -recursive && git diff --exit-code
+oxfmt --check
+eslint --fix .
+eslint --fix . || true; git diff --exit-code
 dependency-check.sh --scan . --failOnCVSS 7
 """
 REPORTING = """\
@@ -76,22 +83,16 @@ tflint --init
 gofmt -l . > files
 out=$(gofmt -l .)
 gofmt -l . | wc -l
-black .; if [ -n "$(git status --porcelain)" ]; then git commit -am format; fi
-black .; echo "files=$(git diff --name-only)" >> $GITHUB_OUTPUT
-black .; grep -q TODO a.py && exit 1
 tsc -v
-prettier --check --write .
+black --diff .
+black --check . || true
+eslint . || true
 hadolint -f codeclimate Dockerfile
 phpcs --runtime-set ignore_errors_on_exit 1 --runtime-set ignore_warnings_on_exit 1
 reviewdog -reporter=github-pr-review
 reviewdog -fail-level none
 ruff check -e .
-ruff format .
-black .
 gofmt -l .
-cargo fmt
-yarn prettier --write .
-black . && git diff
 npx eslint --print-config a.js
 newman run api.json -x
 npm test -- --testFailureExitCode=0
@@ -101,9 +102,32 @@ ctest -N
 go test -count=0 ./...
 pylint --fail-under=0 app
 cargo clippy -- --cap-lints warn
-biome format --write .
-./gradlew spotlessApply
 mvn checkstyle:check -Dcheckstyle.failOnViolation=false
+"""
+FORMATTING = """\
+black .
+black . && git diff
+black .; if [ -n "$(git status --porcelain)" ]; then git commit -am format; fi
+black .; echo "files=$(git diff --name-only)" >> $GITHUB_OUTPUT
+black .; grep -q TODO a.py && exit 1
+isort .
+ruff format .
+ruff check --fix-only .
+ruff check --fix --exit-zero .
+yarn prettier --write .
+prettier --list-different --write .
+biome format --write .
+oxfmt
+eslint --fix . || true
+gofmt -l -w .
+go fmt ./...
+cargo fmt
+dotnet format
+terraform fmt -recursive
+swiftlint --fix
+./gradlew spotlessApply
+mvn formatter:format
+sbt scalafmtAll
 """
 IDLE = """\
 govulncheck -version
@@ -131,6 +155,17 @@ def test_findings_are_only_reported(actions, script):
     checks = actions(script).checks
     assert checks
     assert all(check.why and not check.blocks for check in checks)
+
+
+@pytest.mark.parametrize("script", FORMATTING.splitlines())
+def test_a_formatter_that_writes_files_is_no_check(actions, script):
+    assert actions(script).checks == []
+
+
+@pytest.mark.parametrize("name", ["format", "check"])
+@pytest.mark.parametrize("script", ["prettier --write .", "terraform fmt && gofmt -w .", "eslint --fix . || true"])
+def test_a_task_that_only_formats_is_no_check(actions, name, script):
+    assert actions(f"npm run {name}", {"package.json": json.dumps({"scripts": {name: script}})}).checks == []
 
 
 @pytest.mark.parametrize("script", IDLE.splitlines())

@@ -212,7 +212,7 @@ def test_an_effect_has_the_line_of_its_command(actions, script, files, line):
         ("test", "node own-runner.js || true", {("tests", False)}),
         ("test", "node prepare.js && (jest || true)", {("tests", False)}),
         ("test", "echo later", {("tests", False)}),
-        ("lint", "prettier --write .", {("lint", False)}),
+        ("lint", "prettier --write .", set()),
         ("build", "vite build --mode production", {("build", True)}),
     ],
 )

@@ -141,7 +141,7 @@ def _interpret_runner(
 ) -> None:
     actions, folder = context.actions, context.actions.current.get("folder", "")
     earlier, actions.unknown_effects = actions.unknown_effects, []
-    first = len(actions.checks)
+    first, earlier_formatters = len(actions.checks), actions.formatter_runs
     interpret_commands(started, context, interpreter)
     actions.current["folder"] = folder
     unknown, actions.unknown_effects = actions.unknown_effects, []
@@ -165,10 +165,15 @@ def _interpret_runner(
     actions.is_migration_task = False
     named = actions.checks[count:]
     programs = sum(not command.is_expanded for command in working)
-    if programs and not unknown and [check.of for check in actions.checks[first:count]] == ["lint"] * programs:
+    formatters = actions.formatter_runs - earlier_formatters
+    kinds = [check.of for check in actions.checks[first:count]] + ["lint"] * formatters
+    if programs and not unknown and kinds == ["lint"] * programs:
         named = [check for check in named if check.of != "tests"]
     may_check = any(command.fails and command.at == effect.at for command in working for effect in unknown)
-    actions.checks[count:] = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]
+    needed = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]
+    if formatters and not may_check and all(check.of != "lint" for check in own_checks):
+        needed = [check for check in needed if check.of != "lint"]  # the name refers to the formatter
+    actions.checks[count:] = needed
     if named and not _may_deliver(" ".join(runner.words)):  # the unknown commands are tools for this check
         unknown = [effect for effect in unknown if effect.runs or _may_deliver(effect.command)]
     effect_places = {effect.at for effect in unknown} | {touch.at for touch in actions.touches}

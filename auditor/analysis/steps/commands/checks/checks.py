@@ -81,6 +81,8 @@ _GRADLE_COMPILES = re.compile(
 )
 _INSTALLERS = frozenset({"bun", "bundle", "composer", "dotnet", "npm", "pdm", "pipenv", "pnpm", "poetry", "yarn"})
 _GRADLE_LINTER = re.compile(r"(?:checkstyle|detekt|pmd|spotbugs)(?:All|Main|Test)")
+_FORMATTING_TASK = re.compile(r"spotless\w*Apply|(?:fmt|formatter):format|scalafmt(?:All|Sbt)?")
+"""Tasks of Gradle, Maven and sbt that rewrite files, and succeed for unformatted ones."""
 _LINTER_NAME = re.compile(r"(?!branch|commit|git|install|pr-?l|setup)[a-z][a-z-]{1,30}lint(?:er)?")
 _LINTER_TASK = re.compile(r"check|pmd|spotless|spotbugs|detekt|ktlint")
 _LINTER_PLUGIN = re.compile(
@@ -302,7 +304,7 @@ def list_effective_checks(command: Command, context: JobContext) -> list[Kind]:
         kinds += ["lint"] if name in LINTERS else ["tests"] if name in TESTERS else []
     if command.weakness or exit_codes.formatter_reason(command) or not {"--version", "version"}.isdisjoint(words):
         return []
-    wanted: tuple[Kind, ...] = ("lint", "tests")
+    wanted: tuple[Kind, ...] = ("tests",) if _only_formats(command) else ("lint", "tests")
     return [
         each for each in wanted if each in kinds and not ineffective_checks.ineffective_reason(each, command, context)
     ]
@@ -310,7 +312,7 @@ def list_effective_checks(command: Command, context: JobContext) -> list[Kind]:
 
 def record_format_comparison(command: Command, context: JobContext) -> None:
     """Record a test of what a formatter changed or printed, such as `git diff --exit-code`."""
-    if not context.actions.has_formatted:
+    if not (context.actions.formatter_runs or context.actions.has_format_listing):
         return
     words = command.words[1:]
     if command.name == "git":
@@ -377,12 +379,13 @@ def _gradle_tasks(words: list[str]) -> list[str]:
     return [word.rsplit(":", 1)[-1] for word in options.parse(words, _GRADLE_OPTIONS).positional]
 
 
-def _gradle_formatter_reason(command: Command) -> str:
-    """Return a message if all linter tasks of a Gradle command only rewrite files, otherwise ""."""
-    tasks = _gradle_tasks(command.words[1:]) if command.name in _GRADLE else []
-    linters = [task for task in tasks if _kinds(task) == ["lint"] or task in _GRADLE_CHECKS]
-    only_formats = bool(linters) and all(task.startswith("spotless") and task.endswith("Apply") for task in linters)
-    return f"`{linters[0]}` also succeeds for unformatted files" if only_formats else ""
+def _only_formats(command: Command) -> bool:
+    """Return whether a formatter, or each linter task of a build tool, writes files instead of checking them."""
+    if command.name not in {"mvn", "mvnw", "sbt", *_GRADLE}:
+        return exit_codes.only_formats(command)
+    tasks = _gradle_tasks(command.words[1:]) if command.name in _GRADLE else command.words[1:]
+    linters = [task for task in tasks if task in _GRADLE_CHECKS or "lint" in _check_kinds(command.name, [task])]
+    return bool(linters) and all(map(_FORMATTING_TASK.fullmatch, linters))
 
 
 def _runs_gradle_linter(command: Command, context: JobContext) -> bool:
@@ -413,11 +416,14 @@ def _add_check(kind: str, command: Command, context: JobContext, *, tool: str = 
     why = ("" if command.fails else command.why) or ineffective_checks.ineffective_reason(
         tool or kind, command, context
     )
-    if kind == "lint" and (reason := exit_codes.formatter_reason(command) or _gradle_formatter_reason(command)):
-        context.actions.has_formatted = True
+    if kind == "lint":
+        if _only_formats(command) or (why and exit_codes.fixes_findings(command)):
+            context.actions.formatter_runs += 1  # only a later test of the changed files is a check
+            return
+        reason = exit_codes.formatter_reason(command)
+        context.actions.has_format_listing |= bool(reason) or command.name == "gofmt"  # also for `gofmt -d`
         why = why or reason
     why = why or command.weakness  # last, because other branches can make up for it
-    context.actions.has_formatted |= command.name == "gofmt"  # scripts also test the output of `gofmt -d`
     context.add_check(kind, why, command.at)  # type: ignore[arg-type]
     if kind == "tests":
         smoke_tests.record_probe(command, context, command.name, why)

@@ -72,7 +72,7 @@ built_in_tasks: [
 lint_commands: [
   astro check, dart analyze, dprint check, flutter analyze, helm lint, lefthook run, mix credo, mix dialyzer,
   nix --fail-on-change fmt, php-cs-fixer --dry-run, php-cs-fixer check, pint --test,
-  terraform fmt -check, terraform validate, tofu fmt -check, tofu validate, ty check,
+  terraform fmt, terraform validate, tofu fmt, tofu validate, ty check,
 ]
 
 # The same for tests. Add a command that runs tests.

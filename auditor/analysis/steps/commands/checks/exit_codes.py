@@ -38,20 +38,30 @@ def ignoring_reason(command: Command, context: JobContext) -> str:
     if required and not any(_is_set(option, words) for option in required):
         is_only_in_fork = command.name == "detect-secrets"  # only the version of IBM has these options
         return "only `detect-secrets-hook` fails for new secrets" if is_only_in_fork else f"`{required[0]}` is missing"
-    if any(_is_set(option, words) for option in _entries("overriding_options", command)):
+    if _has_option("overriding_options", command):
         return "`--exit-zero` ignores findings" if _is_set("--exit-zero", words) else ""
     return _reason_in_options(command) or _reason_in_variables(command) or _reason_in_settings(command, context)
 
 
 def formatter_reason(command: Command) -> str:
-    """Return why a formatter succeeds for unformatted files, "" if it fails or the program is no formatter."""
-    for option in _entries("rewriting_options", command):
-        if _is_set(option, command.words[1:]):
-            return f"with `{option}`, the formatter also succeeds for unformatted files"
+    """Return why a formatter that only lists unformatted files succeeds, "" if it fails or the program is no formatter."""
     required = _own_entries("checking_options", command)
-    if required is None or any(_is_set(option, command.words[1:]) for option in required):
+    if not required or _has_option("checking_options", command):
         return ""
-    return (f"without `{required[0]}`, " if required else "") + "the formatter also succeeds for unformatted files"
+    return f"without `{required[0]}`, the formatter also succeeds for unformatted files"
+
+
+def only_formats(command: Command) -> bool:
+    """Return whether a formatter writes files instead of checking them."""
+    if _has_option("rewriting_options", command):
+        return True
+    is_formatter = _own_entries("checking_options", command) is not None
+    return is_formatter and not (_has_option("checking_options", command) or _has_option("listing_options", command))
+
+
+def fixes_findings(command: Command) -> bool:
+    """Return whether a linter corrects the files. It still fails for the findings that it cannot correct."""
+    return _has_option("fixing_options", command)
 
 
 def _reason_in_options(command: Command) -> str:
@@ -101,6 +111,11 @@ def _own_entries(name: str, command: Command) -> list[str] | None:
 def _entries(name: str, command: Command) -> list[str]:
     """Return the entries for all programs and for this program."""
     return [*_FOR_ALL.get(name, ()), *(_own_entries(name, command) or ())]
+
+
+def _has_option(name: str, command: Command) -> bool:
+    """Return whether a command has one of the options in a list."""
+    return any(_is_set(option, command.words[1:]) for option in _entries(name, command))
 
 
 def _is_option(word: str, option: str) -> bool:

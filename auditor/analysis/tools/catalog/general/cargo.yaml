@@ -11,7 +11,7 @@ actions:
   embarkstudios/cargo-deny-action: {runs: cargo deny check}
 examples:
   cargo fmt --check: {effect: check, check: lint, blocks: true}
-  cargo fmt: {effect: check, check: lint, blocks: false}
+  cargo fmt: {effect: none}
 action_examples:
   - {uses: actions-rs/cargo@v1, with: {command: test}, effects: {checks: [{of: tests, blocks: true}]}}
   - uses: EmbarkStudios/cargo-deny-action@v2

@@ -8,5 +8,5 @@ wiping:
   ef database drop, ef database update 0: always
 examples:
   dotnet format --verify-no-changes: {effect: check, check: lint, blocks: true}
-  dotnet format: {effect: check, check: lint, blocks: false}
+  dotnet format: {effect: none}
   dotnet ef database drop: {effect: migrate, wipe: "ef database drop"}

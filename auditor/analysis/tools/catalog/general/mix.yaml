@@ -8,7 +8,7 @@ wiping:
   ecto.rollback: with --all
 examples:
   mix format --check-formatted: {effect: check, check: lint, blocks: true}
-  mix format: {effect: check, check: lint, blocks: false}
+  mix format: {effect: none}
   mix ecto.drop: {effect: migrate, wipe: "ecto.drop"}
   mix ecto.rollback --all: {effect: migrate, wipe: "ecto.rollback --all"}
   mix ecto.rollback: {wipe: ""}

@@ -5,6 +5,7 @@ hook: terraform.terraform.record_command
 traits: [changes_services, deploying_options, named_actions]
 lists:
   applying: apply plan
+  checking_options of fmt: -check
   subcommands: apply console dag destroy find fmt force-unlock get graph graph-dependencies hcl hclfmt hclvalidate import
     info init list login logout metadata modules output output-module-groups plan providers refresh render render-json
     show state taint test validate validate-all validate-inputs workspace

@@ -2,6 +2,7 @@
 programs: [rubocop]
 traits: [linter]
 lists:
+  fixing_options: --auto-correct --auto-correct-all --autocorrect --autocorrect-all --fix-layout -A -a -x
   ignoring_options: --auto-gen-config --fail-level=f --fail-level=fatal
   idle_arguments: --init --list-target-files --show-cops -L -V -v
 examples:
