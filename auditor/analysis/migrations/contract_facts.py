@@ -156,7 +156,8 @@ class Contracts:
     def _count_releases_between(self, removal: Removal, additions: list[StatementAction]) -> int:
         """Return the number of releases that contain all additions of the expand migration, but not yet the removal."""
         return sum(
-            all(past.has(statement_action.key) for statement_action in additions) and not past.holds(removal.loss.done)
+            all(past.has(statement_action.key) for statement_action in additions)
+            and not past.has(*removal.loss.done.key)
             for past in self.past
         )
 

@@ -7,7 +7,6 @@ from pathlib import Path
 from auditor.analysis.migrations import policy_sentences
 from auditor.analysis.migrations.presence import may_document_policies
 from auditor.analysis.migrations.repository_reader import HINT_READABLE, RepositoryReader, describe_read_error
-from auditor.analysis.migrations.topics import is_about_migrations
 from auditor.model import Fact, Gap
 from auditor.model.facts.migrations import MigrationContract
 from auditor.readers.folders import is_in_dependencies
@@ -23,7 +22,7 @@ def documented_policies(text: str) -> tuple[list[str], int]:
     """Return the policies in a document about migrations, and the line of the first, from 1 (0 without policies).
     Headings, code blocks, comments and placeholders such as TODO are ignored."""
     text = _ASIDE.sub(lambda comment: "\n" * comment[0].count("\n"), text) if "<!--" in text else text
-    return policy_sentences.find_policies(text) if is_about_migrations(text) else ([], 0)
+    return policy_sentences.find_policies(text)
 
 
 def read_contracts(reader: RepositoryReader, paths: list[str]) -> Iterator[tuple[str, Fact] | Gap]:

@@ -116,8 +116,7 @@ def _language_by_path(path: str) -> str:
     may_match = "igrat" in path or "alembic" in path or ("__" in path and path.endswith((".java", ".kt")))
     if not may_match:
         return ""
-    suffix = path.rpartition(".")[2]  # each pattern contains its suffixes, so the others need not be compiled
-    return next((language for pattern, language in _CODE if suffix in pattern.pattern and pattern.fullmatch(path)), "")
+    return next((language for pattern, language in _CODE if pattern.fullmatch(path)), "")
 
 
 def may_be_marked(path: str) -> bool:

@@ -3,8 +3,10 @@
 import re
 from collections.abc import Iterator
 
-from auditor.analysis.migrations.topics import has_match, is_about_migrations
-
+_TOPICS = ("migration", "schema", "database", "column", "table", "ddl")
+_ABOUT = re.compile(r"\b(?:(?:migration|schema|database|column|table)s?|DDL)\b", re.IGNORECASE)
+_SPECIAL_I = "\u0130\u0131"
+"""Letters that match `i` in patterns, but not after `casefold`."""
 _ITEM = re.compile(r"\s*(?:[-*+|]|\d+[.)])\s|\s*\|")
 _OPEN = re.compile(
     r"\b(?:TODO|TBD|FIXME|tbc)\b|\bto be (?:written|done|decided|defined)\b|\bcoming soon\b|\blorem ipsum\b|\bplaceholder\b",
@@ -51,13 +53,15 @@ _STARTS = {
 
 def find_policies(text: str) -> tuple[list[str], int]:
     """Return the policies in a text without comments, and the line of the first, from 1 (0 without policies)."""
+    if not _is_about_migrations(text):
+        return [], 0
     joined = " ".join(map(str.strip, text.split("\n")))  # contains each sentence
     lower = joined.casefold()
-    possible = {word: pattern for word, pattern in _SAYS.items() if has_match(pattern, _STARTS[word], joined, lower)}
+    possible = {word: pattern for word, pattern in _SAYS.items() if _has_match(pattern, _STARTS[word], joined, lower)}
     lines: dict[str, int] = {}
     about = False
     for number, line, title in _sentences(text.split("\n")) if possible else ():
-        about = about or is_about_migrations(line)
+        about = about or _is_about_migrations(line)
         if title:
             continue
         lower = line.casefold()
@@ -65,7 +69,7 @@ def find_policies(text: str) -> tuple[list[str], int]:
             if (
                 word not in lines
                 and any(map(lower.__contains__, _KEYWORDS[word]))
-                and has_match(pattern, _STARTS[word], line, lower)
+                and _has_match(pattern, _STARTS[word], line, lower)
                 and any(_is_requirement(line, match) for match in pattern.finditer(line))
                 and not _OPEN.search(line)
             ):
@@ -73,6 +77,23 @@ def find_policies(text: str) -> tuple[list[str], int]:
     if not about:
         return [], 0
     return [word for word in _SAYS if word in lines], min(lines.values(), default=0)
+
+
+def _is_about_migrations(text: str) -> bool:
+    lower = text.casefold()
+    return any(map(lower.__contains__, _TOPICS)) and _has_match(_ABOUT, _TOPICS, text, lower)
+
+
+def _has_match(pattern: re.Pattern[str], starts: tuple[str, ...], text: str, lower: str) -> bool:
+    """Return whether a text contains a pattern that begins with one of `starts`. `lower`: the result of `casefold`."""
+    if len(lower) != len(text) or any(letter in text for letter in _SPECIAL_I):  # `lower` does not show each position
+        return pattern.search(text) is not None
+    for start in starts:
+        position = -1
+        while (position := lower.find(start, position + 1)) >= 0:
+            if pattern.match(text, position):
+                return True
+    return False
 
 
 def _sentences(lines: list[str]) -> Iterator[tuple[int, str, bool]]:

@@ -136,7 +136,7 @@ class Schema:
         schema = Schema()
         schema.tables, schema.things, schema.gone = dict(self.tables), dict(self.things), dict(self.gone)
         schema.missed, schema.counts, schema._rows = dict(self.missed), dict(self.counts), self._rows
-        schema.models = self.models.copy()
+        schema.models = Models(dict(self.models.by_key))
         self._own = set()
         return schema
 

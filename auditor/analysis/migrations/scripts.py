@@ -7,17 +7,14 @@ import re
 from collections.abc import Callable
 
 from auditor.analysis.migrations.code_markers import BUILDER_SUFFIXES
-from auditor.analysis.migrations.encoding import text_of
+from auditor.analysis.migrations.encoding import limit_size, text_of
 from auditor.analysis.migrations.finding import dialect_in
 from auditor.analysis.migrations.migration_files import Home, MigrationFiles, Tool
-from auditor.analysis.migrations.python import python
 from auditor.analysis.migrations.settings import GRAMMARS, Project
-from auditor.analysis.migrations.sql.dumps import is_too_large
 from auditor.analysis.migrations.sql.reading import dialect
 from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step
 from auditor.readers.text.document import Document
-from auditor.readers.text.files import MAX_BYTES
 from auditor.readers.text.yaml import TextError
 
 NO_GOOSE_UP = "goose rejects a file without `-- +goose Up` and stops"
@@ -30,6 +27,7 @@ _MARK = re.compile(
 _FLYWAY = re.compile(r"(?P<kind>[VB])(?P<version>\d[\d._]*)__|(?P<again>R)__")
 _VERSION = re.compile(r"(?:[vV]|[Ss]cript_?|[Mm]igration_?)?(\d+(?:[._-]\d+)*)")
 _GOOSE = re.compile(r"^[ \t]*--[ \t]*\+goose[ \t]+up\b", re.MULTILINE | re.IGNORECASE)
+_COMMENT = re.compile(r"[ \t]*#[ \t]*(.*)")
 _UP = re.compile(r"\.up\.sql\Z|\.sql\Z", re.IGNORECASE)
 
 
@@ -51,14 +49,9 @@ def folder(
     for file in files:
         document = open_(file)
         try:
-            text = text_of(file, document.data)
+            texts.append((file, document, limit_size(text_of(file, document.data))))
         except TextError as error:
             result.unread.append((file, error.message, error.line))
-            continue
-        if is_too_large(text):
-            result.unread.append((file, f"larger than {MAX_BYTES // 1024} KiB, even without its rows", 0))
-        else:
-            texts.append((file, document, text))
     result.laravel = scan.settings.projects.get(home.path, Project()).laravel
     result.dialect = _folder_dialect(home, {file: text for file, _, text in texts}, scan)
     result.dialect = GRAMMARS.get(result.dialect, result.dialect)
@@ -67,7 +60,7 @@ def folder(
 
         result.shorthands = read_shorthands(code)
     for file, document, text in texts:
-        result.steps.append(step(result, home.path, file, document, text, identify(file)))
+        result.steps.append(step(result, file, document, text, identify(file)))
     unread = [file for file in scan.unread if file.startswith(home.path + "/" if home.path else "")]
     order(result, [*unread, *(file for file, _, _ in result.unread)])
     return result
@@ -130,15 +123,15 @@ def sort_steps(steps: list[Step]) -> list[Step]:
     return sorted(steps, key=lambda step: (depths[step.version], step.identity))
 
 
-def step(folder: Folder, path: str, file: str, document: Document, text: str, identity: str) -> Step:
-    """Return a file as a migration. `path` is the path of the migration folder."""
+def step(folder: Folder, file: str, document: Document, text: str, identity: str) -> Step:
+    """Return a file as a migration."""
     if folder.tool == "code" and file.endswith(BUILDER_SUFFIXES):
         from auditor.analysis.migrations.builders.migration import read_migration
 
         return read_migration(file, document, text, identity, folder.dialect, folder.laravel, folder.shorthands)
     if folder.tool == "code":
         return _script(folder, file, document, text, identity)
-    inner = file[len(path) :].lstrip("/")
+    inner = file[len(folder.path) :].lstrip("/")
     key, version = _key(folder.tool, inner)
     if file in folder.order:
         key, version = (0, (folder.order[file],), inner), inner.removesuffix(".sql")
@@ -163,18 +156,18 @@ def _script(folder: Folder, file: str, document: Document, text: str, identity: 
     """Return a migration in Python or Ruby."""
     name = file.rpartition("/")[2]
     stem = name.rpartition(".")[0]
-    script: python.Script | ruby.Script
-    after: tuple[str, ...] = ()
     if name.endswith(".rb"):
-        from auditor.analysis.migrations import ruby
+        from auditor.analysis.migrations.ruby import migration as ruby
 
         script = ruby.read(text, folder.dialect)
         version = stem.partition("_")[0]
     else:
+        from auditor.analysis.migrations.python import python
+
         script = python.read(text, folder.app)
-        version, after = script.revision or stem, script.after
+        version = script.revision or stem
     names = (stem, name, version)
-    migration = Step(identity, file, names, version, (0, (), stem), document, errors=script.errors, after=after)
+    migration = Step(identity, file, names, version, (0, (), stem), document, errors=script.errors, after=script.after)
     migration.unknown_changes = script.unknown_changes
     migration.unread_code = name if script.errors else ""
     for action, line in script.actions:
@@ -187,7 +180,8 @@ def _script(folder: Folder, file: str, document: Document, text: str, identity: 
             migration.errors += inner.errors
         else:
             migration.statement_actions.append(StatementAction(action, line, hash(action)))
-    migration.comments = [(comment, document.at(line=line, column=1)) for comment, line in python.comments(text)]
+    comments = enumerate(map(_COMMENT.match, text.split("\n")), 1)
+    migration.comments = [(comment[1], document.at(line=line, column=1)) for line, comment in comments if comment]
     return migration
 
 

@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from msgspec import Struct
 
-from auditor.analysis.migrations.actions import Action
+from auditor.analysis.migrations.actions import Action, Opaque, UnknownChange
 from auditor.analysis.migrations.migration_files import Tool
 from auditor.model.place import At
 from auditor.readers.text.document import Document
@@ -42,6 +42,27 @@ class StatementAction(Struct, frozen=True):
     """The databases that run the statement, empty for all."""
     continues: bool = False
     """Whether the previous action belongs to the same SQL statement."""
+
+
+class Script(Struct):
+    """The operations of a migration in Python or Ruby."""
+
+    actions: list[tuple[Action | str, int]] = []
+    """Actions, or SQL as text, with line numbers."""
+    errors: list[tuple[str, int]] = []
+    """The reason and line of each part that could not be read."""
+    unknown_changes: set[tuple[str, int]] = set()
+    """The `errors` that run no unread code or SQL."""
+    revision: str = ""
+    """The ID of an Alembic migration."""
+    after: tuple[str, ...] = ()
+    """The migrations that this migration depends on."""
+
+    def report(self, error: Opaque, line: int) -> None:
+        """Record a statement whose effect is unknown."""
+        self.errors.append((str(error), line))
+        if isinstance(error, UnknownChange):
+            self.unknown_changes.add((str(error), line))
 
 
 class Step(Struct):

@@ -1,7 +1,8 @@
 import pytest
 
 from auditor.analysis.migrations import code_markers, documents, presence
-from auditor.analysis.migrations.liquibase.xml import XmlError, parse
+from auditor.analysis.migrations.liquibase.xml import parse
+from auditor.readers.text.yaml import TextError
 
 RELEASES = "v1.0.0: [%s]\n"
 
@@ -146,7 +147,7 @@ def test_what_documents_say(text, expected):
 )
 def test_hostile_xml_is_refused(data):
     """Nothing is expanded or fetched; the reason is one clause."""
-    with pytest.raises(XmlError):
+    with pytest.raises(TextError):
         parse(data)
 
 

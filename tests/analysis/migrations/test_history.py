@@ -22,7 +22,7 @@ def made(count):
             f"DROP TABLE IF EXISTS t{number // 8};",
         ][number % 4]
         file = f"m/{number:04}.sql"
-        out.append(step(folder, "m", file, Document("", file, b""), text, file))
+        out.append(step(folder, file, Document("", file, b""), text, file))
     readings.take_in(out, "postgres")
     return out
 

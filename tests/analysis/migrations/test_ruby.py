@@ -2,7 +2,7 @@ import time
 
 import pytest
 
-from auditor.analysis.migrations.ruby import read
+from auditor.analysis.migrations.ruby.migration import read
 
 MIGRATION = """class Less < ActiveRecord::Migration[7.1]
   class Parcel < ApplicationRecord; end

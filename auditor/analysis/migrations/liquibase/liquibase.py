@@ -10,20 +10,19 @@ from msgspec import Struct, field
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Opaque
-from auditor.analysis.migrations.encoding import text_of
+from auditor.analysis.migrations.encoding import limit_size, text_of
 from auditor.analysis.migrations.finding import dialect_in
 from auditor.analysis.migrations.liquibase import changes
-from auditor.analysis.migrations.liquibase.xml import Element, XmlError
+from auditor.analysis.migrations.liquibase.xml import Element
 from auditor.analysis.migrations.liquibase.xml import parse as parse_xml
 from auditor.analysis.migrations.settings import DIALECTS, GRAMMARS, KNOWN
-from auditor.analysis.migrations.sql.dumps import is_too_large
 from auditor.analysis.migrations.sql.reading import dialect
 from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.steps import Folder, Statement, StatementAction, Step
 from auditor.model.ids import join_id
 from auditor.model.record import group_by
 from auditor.readers.text.document import Document
-from auditor.readers.text.files import MAX_BYTES, Unreadable
+from auditor.readers.text.files import Unreadable
 from auditor.readers.text.yaml import Node, TextError, parse
 
 MAX_LEVELS = 32
@@ -203,7 +202,7 @@ class Changelogs(Struct, dict=True):
                 self._trees[file] = entries
             except Unreadable as error:
                 self.broken[file] = (error.reason, 0)
-            except (XmlError, TextError) as error:
+            except TextError as error:
                 self.broken[file] = (error.message, error.line)
         return self._trees[file]
 
@@ -327,14 +326,11 @@ def changes_of(entry: Element) -> list[Element]:
 
 
 def read(file: str, data: bytes) -> list[Element]:
-    """Return the changesets and includes of a changelog. Raises XmlError and TextError."""
+    """Return the changesets and includes of a changelog. Raises TextError."""
     if file.endswith(".xml"):
         return parse_xml(data).children
     if file.endswith(".sql"):
-        text = text_of(file, data)
-        if is_too_large(text):
-            raise TextError(f"larger than {MAX_BYTES // 1024} KiB, even without its rows", 0, 0)
-        return _parse_formatted_sql(text)
+        return _parse_formatted_sql(limit_size(text_of(file, data)))
     items = (item for node in parse(data) for item in node.children("databaseChangeLog"))
     return [_element(name, value) for item in items for name, value in item.pairs()]
 
@@ -369,9 +365,9 @@ def _parse_formatted_sql(text: str) -> list[Element]:
 
     def close() -> None:
         if "".join(lines).strip():
-            current.children.append(
-                Element("sql", {}, current.line + (0 if current is unmarked else 1), "\n".join(lines))
-            )
+            attributes = {"endDelimiter": current.get("endDelimiter")} if current.get("endDelimiter") else {}
+            first_line = current.line + (0 if current is unmarked else 1)
+            current.children.append(Element("sql", attributes, first_line, "\n".join(lines)))
         if current.children or current is not unmarked:
             changesets.append(current)
 
@@ -391,9 +387,6 @@ def _parse_formatted_sql(text: str) -> list[Element]:
         else:
             lines.append(line)
     close()
-    for changeset in changesets:
-        for child in changeset.children:
-            child.attributes |= {"endDelimiter": changeset.get("endDelimiter")} if changeset.get("endDelimiter") else {}
     if (
         len(changesets) > 1
         and changesets[0] is unmarked

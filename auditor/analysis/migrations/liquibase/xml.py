@@ -6,17 +6,10 @@ from xml.parsers import expat
 from msgspec import Struct
 
 from auditor.readers.text.encoding import decode_text
+from auditor.readers.text.yaml import TextError
 
 MAX_DEPTH = 64
 MAX_NODES = 200_000
-
-
-class XmlError(Exception):
-    """The reason why XML cannot be read, and the line, 0 if it is unknown."""
-
-    def __init__(self, message: str, line: int = 0) -> None:
-        super().__init__(message)
-        self.message, self.line = message, line
 
 
 class Element(Struct):
@@ -52,7 +45,7 @@ class _Tree:
         self.parser.CharacterDataHandler = self.held.append
 
     def refuse(self, *_: object) -> int:
-        raise XmlError("it declares entities, which are not expanded", self.parser.CurrentLineNumber)
+        raise TextError("it declares entities, which are not expanded", self.parser.CurrentLineNumber)
 
     def flush(self) -> None:
         if self.held:
@@ -63,7 +56,7 @@ class _Tree:
         self.flush()
         self.count += 1
         if len(self.stack) > MAX_DEPTH or self.count > MAX_NODES:
-            raise XmlError("it is too large or nested too deeply", self.parser.CurrentLineNumber)
+            raise TextError("it is too large or nested too deeply", self.parser.CurrentLineNumber)
         if "\n" in "".join(attributes):  # a namespace
             attributes = {key.rpartition("\n")[2]: value for key, value in attributes.items()}
         element = Element(name.rpartition("\n")[2], attributes, self.parser.CurrentLineNumber)
@@ -76,18 +69,18 @@ class _Tree:
 
 
 def parse(data: bytes) -> Element:
-    """Return the root element. Raises XmlError if the XML is invalid, empty or too large, or if it declares or refers
+    """Return the root element. Raises TextError if the XML is invalid, empty or too large, or if it declares or refers
     to entities."""
     is_utf16 = decode_text(data).encoding == "utf_16"  # then an encoding that the file declares is outdated
     tree = _Tree("utf-16" if is_utf16 else None)
     try:
         tree.parser.Parse(data, True)
     except expat.ExpatError as error:
-        raise XmlError(f"it is not valid XML: {expat.ErrorString(error.code)}", error.lineno) from None
+        raise TextError(f"it is not valid XML: {expat.ErrorString(error.code)}", error.lineno) from None
     except (ValueError, LookupError) as error:
-        raise XmlError(f"its encoding is not supported ({type(error).__name__})") from None
+        raise TextError(f"its encoding is not supported ({type(error).__name__})") from None
     finally:
         del tree.parser  # its handlers refer to the tree, so both would remain in memory until garbage collection
     if not tree.top.children:
-        raise XmlError("it is empty")
+        raise TextError("it is empty")
     return tree.top.children[0]

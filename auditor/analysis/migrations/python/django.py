@@ -59,7 +59,7 @@ _ENDINGS_WITHOUT_COLUMN = ("GenericForeignKey", "GenericRelation", "TaggableMana
 
 
 class Operations:
-    """Reads the operations of a migration into `code.actions` and `code.errors`. `app`: the label of its app."""
+    """Reads the operations of a migration into `code.script`. `app`: the label of its app."""
 
     def __init__(self, app: str, code: Code) -> None:
         self.app, self.code = app.lower(), code
@@ -67,11 +67,11 @@ class Operations:
     def read(self, value: ast.expr, *, in_state: bool = True, in_database: bool = True) -> None:
         """Read a list of operations. `in_state`, `in_database`: what they change."""
         if not isinstance(value, ast.List | ast.Tuple):
-            self.code.errors.append(("its operations are not written explicitly", value.lineno))
+            self.code.script.errors.append(("its operations are not written explicitly", value.lineno))
             return
         for call in value.elts:
             if not isinstance(call, ast.Call):
-                self.code.errors.append(("an operation is not written explicitly", call.lineno))
+                self.code.script.errors.append(("an operation is not written explicitly", call.lineno))
                 continue
             try:
                 if method_name(call) == "SeparateDatabaseAndState":
@@ -83,7 +83,7 @@ class Operations:
                 elif in_database:
                     self._run(call)
             except Opaque as error:
-                self.code.report(error, call.lineno)
+                self.code.script.report(error, call.lineno)
 
     def _read_separately(self, call: ast.Call) -> None:
         for place, name in enumerate(("database_operations", "state_operations")):

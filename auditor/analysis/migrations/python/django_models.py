@@ -49,14 +49,10 @@ class Model(Struct, frozen=True):
     fields: dict[str, FieldColumn] = {}
 
 
-class Models:
+class Models(Struct):
     """The models of an app by the default names of their tables."""
 
-    def __init__(self, models: dict[str, Model] | None = None) -> None:
-        self.by_key: dict[str, Model] = models or {}
-
-    def copy(self) -> Models:
-        return Models(dict(self.by_key))
+    by_key: dict[str, Model] = {}
 
     def apply(self, action: ModelAction) -> list[Action]:
         """Return the changes of an operation to the database, and update the models."""

@@ -1,11 +1,9 @@
 """Parse Alembic and Django migrations without running them. Their operations must be written explicitly."""
 
 import ast
-import re
 import warnings
 from collections.abc import Callable, Iterator
 
-from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import (
@@ -31,32 +29,16 @@ from auditor.analysis.migrations.python.python_rows import (
     method_name,
     written_name,
 )
+from auditor.analysis.migrations.steps import Script
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "python.yaml")
 
-Tree = ast.AST
 MAX_READ = 1024 * 1024
 
 _ALEMBIC = _LISTS.mapping("sqlalchemy_types")
-_COMMENT = re.compile(r"[ \t]*#[ \t]*(.*)")
 _ENTRIES = frozenset({"Migration", "upgrade"})
 _FINE = _LISTS.words("harmless_alembic_operations")
-
-
-class Script(Struct):
-    """The operations of a migration."""
-
-    actions: list[tuple[Action | str, int]] = []
-    """Actions, or SQL as text, with line numbers."""
-    errors: list[tuple[str, int]] = []
-    """Problems with line numbers."""
-    unknown_changes: set[tuple[str, int]] = set()
-    """The `errors` that run no unread code or SQL."""
-    revision: str = ""
-    """The ID of an Alembic migration."""
-    after: tuple[str, ...] = ()
-    """The migrations that this migration depends on."""
 
 
 def read(text: str, app: str = "") -> Script:
@@ -76,8 +58,7 @@ def read(text: str, app: str = "") -> Script:
 
 
 def _module(tree: ast.Module, script: Script, app: str) -> None:
-    code = Code(_operate, script.actions, script.errors)
-    script.unknown_changes = code.unknown_changes
+    code = Code(_operate, script)
     code.take_in(tree)
     defined = {node.name for node in tree.body if isinstance(node, ast.FunctionDef | ast.ClassDef)}
     for node in tree.body:
@@ -132,7 +113,7 @@ def _place(call: ast.Call, table: str) -> tuple[str, int]:
     return join_qualified_name([str(schema), name]) if schema else name, 1
 
 
-def _column(call: Tree | None) -> Column:
+def _column(call: ast.AST | None) -> Column:
     """Parse a column, such as `sa.Column("label", sa.String(9), nullable=False, server_default="")`."""
     if not isinstance(call, ast.Call) or not call.args:
         raise UnknownChange("a column is not written explicitly")
@@ -148,7 +129,7 @@ def _column(call: Tree | None) -> Column:
     )
 
 
-def _alchemy(node: Tree | None) -> Type:
+def _alchemy(node: ast.AST | None) -> Type:
     """Return the column type for a SQLAlchemy type."""
     call = node if isinstance(node, ast.Call) else None
     func = call.func if call is not None else node
@@ -220,10 +201,3 @@ _OPERATIONS: dict[str, Callable[[ast.Call, str], Iterator[Action]]] = {
     "drop_table": _drop_table,
     "rename_table": _rename,
 }
-
-
-def comments(text: str) -> Iterator[tuple[str, int]]:
-    """Return the text and line number of each comment that has its own line."""
-    for number, line in enumerate(text.split("\n"), 1):
-        if "#" in line and (match := _COMMENT.match(line)) is not None:
-            yield match[1], number

@@ -9,6 +9,7 @@ from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from auditor.analysis.migrations.actions import MADE_UP, Action, Column, Opaque, UnknownChange
+from auditor.analysis.migrations.steps import Script
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "python_rows.yaml")
@@ -108,34 +109,21 @@ def constants(tree: ast.Module) -> dict[str, Any]:
 
 
 class Code:
-    """Runs the code of a migration and adds its effects to `actions` and its problems to `errors`, with their
-    lines.
+    """Runs the code of a migration and adds its effects and its problems to a script.
 
     `operate`: reads an Alembic operation on a table, or raises Opaque. If the table is "", the arguments of the
     operation name it. `tables`: the table of each variable or class. `texts`: the possible strings of each variable.
     `containers`: the variables that contain a list, set or dictionary.
     """
 
-    def __init__(
-        self,
-        operate: Callable[[ast.Call, str], Iterable[Action]],
-        actions: list[tuple[Action | str, int]],
-        errors: list[tuple[str, int]],
-    ) -> None:
-        self.operate, self.actions, self.errors = operate, actions, errors
+    def __init__(self, operate: Callable[[ast.Call, str], Iterable[Action]], script: Script) -> None:
+        self.operate, self.script, self.actions = operate, script, script.actions
         self.functions: dict[str, ast.FunctionDef] = {}
         self.tables: dict[str, str] = {}
         self.texts: dict[str, list[str]] = {}
         self.batches: dict[str, str] = {}
         self.containers: set[str] = set()
-        self.unknown_changes: set[tuple[str, int]] = set()
         self.left = MAX_RUN
-
-    def report(self, error: Opaque, line: int) -> None:
-        """Record a statement whose effect is unknown."""
-        self.errors.append((str(error), line))
-        if isinstance(error, UnknownChange):
-            self.unknown_changes.add((str(error), line))
 
     def take_in(self, tree: ast.Module) -> None:
         """Register the functions, models and variables of a module."""
@@ -288,7 +276,7 @@ class Code:
         try:
             self._call(node, chain, alone=alone)
         except Opaque as error:
-            self.report(error, node.lineno)
+            self.script.report(error, node.lineno)
         for call in chain:
             for value in (*call.args, *(keyword.value for keyword in call.keywords)):
                 self._expression(value)

@@ -15,7 +15,7 @@ from auditor.analysis.migrations.finding import belongs, is_changelog, may_be_ma
 from auditor.analysis.migrations.liquibase.liquibase import ChangelogCache, Changelogs
 from auditor.analysis.migrations.releases.releases import MADE_OF, TAG_HINT, Release, Releases, TooLarge
 from auditor.analysis.migrations.repository_reader import object_of
-from auditor.analysis.migrations.schema import PerformedAction, Schema
+from auditor.analysis.migrations.schema import Schema
 from auditor.analysis.migrations.sql.reading import Readings
 from auditor.analysis.migrations.steps import Folder, Key, Step
 from auditor.readers.git.tags import ShallowClone
@@ -42,7 +42,7 @@ class Counts:
                 changes.append((number, count))
 
     def at(self, number: int, key: int) -> int:
-        """Return how often the migrations of a release perform an action at least `times` times."""
+        """Return how often the migrations of a release perform an action."""
         changes = self._changes.get(key, [])
         position = bisect_right(changes, number, key=lambda change: change[0])
         return changes[position - 1][1] if position else 0
@@ -57,12 +57,8 @@ class Past(Struct, frozen=True):
     counts: Counts
 
     def has(self, key: int, times: int = 1) -> bool:
-        """Return whether the migrations of the release perform an action."""
+        """Return whether the migrations of the release perform an action at least `times` times."""
         return self.counts.at(self.number, key) >= times
-
-    def holds(self, done: PerformedAction) -> bool:
-        """Return whether the migrations of the release perform an action at least as often."""
-        return self.counts.at(self.number, done.key[0]) >= done.key[1]
 
 
 class Line(Struct):
@@ -233,7 +229,7 @@ class History(Struct):
                 text = text_of(file, data)
             except TextError as error:
                 raise Unreadable(f"{file} cannot be read in an earlier release: {error.message}") from None
-            step = scripts.step(folder, folder.path, file, Document("", file, data), text, name)
+            step = scripts.step(folder, file, Document("", file, data), text, name)
             self.readings.take_in([step], folder.dialect)
             self._steps[key] = _without_details(step, name, step.key)
         return self._steps[key]

@@ -18,6 +18,7 @@ from auditor.analysis.migrations.releases.model_declarations import (
     without_models,
 )
 from auditor.analysis.migrations.releases.releases import Release, Releases, TooLarge
+from auditor.analysis.migrations.ruby.models import table_of_model
 from auditor.analysis.migrations.steps import Step
 from auditor.readers.text.encoding import as_utf8, decode_text
 from auditor.readers.text.files import Unreadable
@@ -331,8 +332,6 @@ _MODEL = re.compile(r"^\s*class\s+([A-Z][\w:]*)\s*<", re.MULTILINE)
 def _is_model(table: str, text: str) -> bool:
     """Return whether a file declares the ActiveRecord model of a table. Such a model uses all columns of the table,
     except for columns that it is configured to ignore."""
-    from auditor.analysis.migrations.ruby import table_of_model
-
     return any(table_of_model(name.replace("::", "")) == table for name in _MODEL.findall(text))
 
 

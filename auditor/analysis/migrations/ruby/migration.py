@@ -19,6 +19,7 @@ from auditor.analysis.migrations.ruby.operations import (
     new_columns,
 )
 from auditor.analysis.migrations.ruby.syntax import UNREAD, Literals, children, descendants
+from auditor.analysis.migrations.steps import Script
 from auditor.analysis.migrations.syntax_trees import line_of, parse, source_of
 from auditor.readers.text.word_lists import WordLists
 
@@ -74,15 +75,6 @@ _SEQUENCES = _LISTS.words("statement_sequences")
 _NOT_RUN = frozenset({"condition", "exceptions", "guard", "pattern", "value", "variable"})
 """Fields of these nodes that are not statements."""
 _METHODS = frozenset({"method", "singleton_method"})
-
-
-class Script(Struct):
-    """The effects of a migration. `actions`: (action or SQL, line). `errors`: (reason, line) of statements that
-    cannot be read. `unknown_changes`: the `errors` that run no unread code or SQL."""
-
-    actions: list[tuple[Action | str, int]] = []
-    errors: list[tuple[str, int]] = []
-    unknown_changes: set[tuple[str, int]] = set()
 
 
 class _Table(Struct, frozen=True):
@@ -196,9 +188,7 @@ class _Migration:
             try:
                 self._run_expression(node)
             except Opaque as error:
-                self.script.errors.append((str(error), line_of(node)))
-                if isinstance(error, UnknownChange):
-                    self.script.unknown_changes.add(self.script.errors[-1])
+                self.script.report(error, line_of(node))
 
     def _run_parts(self, node: Node) -> None:
         for index, child in enumerate(node.named_children):

@@ -14,10 +14,13 @@ Both raise `Opaque` if the effect of a clause is unknown. The verb `constraint` 
 neither columns nor rows.
 """
 
+__lazy_modules__ = ["sqlglot.expressions"]  # slow to import, and not needed for PostgreSQL
+
 import re
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
+import sqlglot.expressions as exp
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Type, normalize_name, shorten
@@ -206,8 +209,6 @@ def _read_drop_clause(table: str, clause: Any) -> Iterator[Action]:
 
 def _read_add_constraint(table: str, clause: Any) -> Iterator[Action]:
     """Yield the actions for new constraints. `CHECK (column IS NOT NULL)` makes the column required."""
-    import sqlglot.expressions as exp
-
     for constraint in clause.expressions:
         if isinstance(constraint, exp.Constraint):  # CONSTRAINT name ...
             name, parts = constraint.name.lower(), constraint.expressions

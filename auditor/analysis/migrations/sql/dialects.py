@@ -19,10 +19,13 @@ If the effect is still unknown, `Opaque` is raised, so that the statement does n
 `lenient` if it may not take place, for example in the branch of an `IF`.
 """
 
+__lazy_modules__ = ["sqlglot.expressions"]  # slow to import, and not needed for PostgreSQL
+
 import re
 from collections.abc import Iterator
 from typing import Any
 
+import sqlglot.expressions as exp
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import TAKES, Action, Opaque, join_qualified_name, normalize_name, shorten
@@ -211,8 +214,6 @@ def _restore_command(command: Any) -> str:
 
 def _read_execute(tree: Any, text: str, dialect: str) -> Iterator[Action]:
     """Yield the actions of SQL Server's `EXEC`, which calls a procedure or runs the SQL in a string."""
-    import sqlglot.expressions as exp
-
     target = tree.this
     arguments = [argument.name for argument in tree.expressions if isinstance(argument, exp.Literal | exp.National)]
     qualified_name = read_name(target) if isinstance(target, exp.Table) else ""

@@ -2,8 +2,6 @@
 
 import re
 
-from auditor.readers.text.files import MAX_BYTES
-
 _TEXT = r"""'(?>[^'\\]|''|\\[^'])*+'"""
 _TEXT_MYSQL = r"""'(?>[^'\\]|''|\\.)*+'|"(?>[^"\\]|""|\\.)*+\""""
 _INSERT = r"^INSERT\s+INTO\s+{name}\s*(?:\([^'();]*+\)\s*)?VALUES\b(?>[^'\";$#/-]|{text}|-(?!-)|/(?!\*))*+;[ \t\r]*$"
@@ -25,8 +23,3 @@ def remove_rows(text: str) -> str:
     for pattern in (_COPY, _ROWS_MYSQL, _ROWS):
         text = pattern.sub(lambda match: "\n" * match[0].count("\n"), text)
     return text
-
-
-def is_too_large(text: str) -> bool:
-    """Return whether a dump is too large even without its rows."""
-    return len(text) > MAX_BYTES

@@ -1,5 +1,7 @@
 """Convert SQL statements to actions with the grammar of their dialect, and detect that dialect."""
 
+__lazy_modules__ = ["auditor.analysis.migrations.sql"]  # a repository rarely needs all grammars
+
 import re
 from collections.abc import Iterable, Iterator
 
@@ -7,7 +9,7 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import GENERATED, MADE_UP, Action, Opaque, Type, is_made_up
-from auditor.analysis.migrations.sql import postgres
+from auditor.analysis.migrations.sql import clickhouse, dialects, postgres
 from auditor.analysis.migrations.sql.splitting import cut, guess
 from auditor.analysis.migrations.sql.timeouts import may_hide_timeout
 from auditor.analysis.migrations.steps import MAY_TAKE, Statement, StatementAction, Step
@@ -236,11 +238,7 @@ def actions(text: str, dialect: str) -> list[Action]:
     if len(text) > MAX_READ:
         raise Opaque(f"a statement is larger than {MAX_READ // 1024} KiB")
     bare = _fill_placeholders(text)
-    from auditor.analysis.migrations.sql import dialects
-
     if dialect == "clickhouse":
-        from auditor.analysis.migrations.sql import clickhouse
-
         return clickhouse.read(bare)
     if dialect == "sqlite":
         return [simplify_types(action) for action in dialects.read(bare, dialect)]
@@ -249,9 +247,7 @@ def actions(text: str, dialect: str) -> list[Action]:
     try:
         return postgres.read(bare)
     except Opaque:
-        harmless = dialects.harmless_actions(
-            bare
-        )  # a trigger, in the words of another database that the folder is for too
-        if harmless is None:
+        # The folder can also contain statements for another database, such as a trigger.
+        if (harmless := dialects.harmless_actions(bare)) is None:
             raise
         return harmless

@@ -17,12 +17,15 @@ _ALONE = re.compile(r"[ \t]*(?:GO(?:[ \t]+\d+)?|/)[ \t]*;?[ \t]*\r?", re.IGNOREC
 _META = re.compile(r"[ \t]*\\(?!\.)\S*[^\n]*")
 _OWN = re.compile(r"[ \t]*\\set[ \t]+[A-Z][A-Z_0-9]*(?:[ \t]|\Z)")
 """Settings of psql itself, which are in capitals, such as ON_ERROR_STOP."""
+_INCLUDING = frozenset({r"\i", r"\ir", r"\include", r"\gexec", r"\copy", r"\!", r"\set"})
+"""Commands of psql that can run SQL which the file does not contain."""
 _PROGRAM = re.compile(
     r"\s*CREATE\s+(?:OR\s+(?:REPLACE|ALTER)\s+)?(?:DEFINER\s*=\s*\S+\s+)?(?:(?:NON)?EDITIONABLE\s+)?"
     r"(?:FUNCTION|PROCEDURE|PROC|TRIGGER|PACKAGE|EVENT|TYPE)\b",
     re.IGNORECASE,
 )
 _OPENS = re.compile(r"\b(?:BEGIN|CASE|END[ \t\n]+(?:IF|LOOP|WHILE|REPEAT)|END)\b", re.IGNORECASE)
+_STRING = re.compile(r"'[^']*'")
 _SLASH = re.compile(r"^[ \t]*/[ \t]*$", re.MULTILINE)
 _CLIENT = re.compile(
     r"[ \t]*(?:SHO(?:W)?[ \t]+ERR\w*.*|SET[ \t]+(?:DEFINE|SERVEROUTPUT|ECHO|SCAN)\b.*|PROMPT\b.*|SPOOL\b.*)",
@@ -82,9 +85,8 @@ def guess(texts: list[str]) -> str:
 def cut(text: str, dialect: str, first: int = 1) -> Cut:
     """Split a text whose first line has the number `first`. Never raises: unclosed strings and comments are added to
     `errors`."""
-    return _Cutter(
-        text.replace("\r\n", "\n").replace("\r", "\n"), dialect, first
-    ).run()  # to servers, each of them ends a line comment
+    text = text.replace("\r\n", "\n").replace("\r", "\n")  # for servers, each of them ends a line comment
+    return _Cutter(text, dialect, first).run()
 
 
 class _Cutter:
@@ -134,15 +136,7 @@ class _Cutter:
             self._close()
         elif not self.begun and (match := _META.fullmatch(self.text, self.at, end)) is not None:
             word = match[0].split()[0]
-            if _OWN.match(match[0]) is None and word in {
-                r"\i",
-                r"\ir",
-                r"\include",
-                r"\gexec",
-                r"\copy",
-                r"\!",
-                r"\set",
-            }:
+            if _OWN.match(match[0]) is None and word in _INCLUDING:
                 self.out.errors.append((f"the files that `{word}` includes are not read", self.line))
         else:
             return False
@@ -166,9 +160,7 @@ class _Cutter:
 
     def _comment(self) -> None:
         start, depth = self.at, 1
-        if (
-            self.text[start : start + 1] in {"!", "+"} and self.dialect != "postgres"
-        ):  # MySQL runs what such a comment holds
+        if self.text.startswith(("!", "+"), start) and self.dialect != "postgres":  # MySQL runs such a comment
             end = self.text.find("*/", start)
             if self.text[start] == "!" and end >= 0:
                 inner = re.sub(r"\A!\d*", " ", self.text[start:end])
@@ -278,14 +270,10 @@ def _slashes(text: str, end: int) -> int:
 def _open_blocks(text: str) -> int:
     """Return the number of BEGIN and CASE keywords without an END."""
     depth = 0
-    for match in _OPENS.finditer(_without_strings(text)):
+    for match in _OPENS.finditer(_STRING.sub("''", text)):
         word = match[0].upper()
         if word in {"BEGIN", "CASE"}:
             depth += 1
         elif word == "END":
             depth -= 1
     return depth
-
-
-def _without_strings(text: str) -> str:
-    return re.sub(r"'[^']*'", "''", text)

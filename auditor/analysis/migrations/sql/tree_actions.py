@@ -5,12 +5,15 @@ databases. For example, the tree of `DELETE FROM users` gives `Action("empty", "
 that of `DELETE FROM users WHERE id = 7` gives no action.
 
 A node of sqlglot has its main child in `this`, and all of its parts by name in `args`. `args["exists"]` stands for IF
-EXISTS or IF NOT EXISTS, which makes an action `lenient`. sqlglot is slow to import, so the functions import it.
+EXISTS or IF NOT EXISTS, which makes an action `lenient`.
 """
+
+__lazy_modules__ = ["sqlglot.expressions"]  # slow to import, and not needed for PostgreSQL
 
 from collections.abc import Iterator
 from typing import Any
 
+import sqlglot.expressions as exp
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column
@@ -80,8 +83,6 @@ def _find_property(create: Any, property_type: str) -> Any:
 
 def add_query_columns(action: Action, query: Any) -> Action:
     """Add the columns and tables of a query to the action that creates a view or table from it."""
-    import sqlglot.expressions as exp
-
     selected_names = [column.alias_or_name.lower() for column in getattr(query, "selects", [])]
     known_columns = tuple(Column(name) for name in selected_names if name not in _UNKNOWN_COLUMN_NAMES)
     has_unknown_columns = not selected_names or len(known_columns) < len(selected_names)
@@ -126,8 +127,6 @@ def read_truncate(truncate: Any) -> Iterator[Action]:
 
 def read_row_statement(statement: Any) -> Iterator[Action]:
     """Yield the actions of a statement that reads or writes rows, including its nested statements."""
-    import sqlglot.expressions as exp
-
     for node in statement.walk():
         if isinstance(node, exp.Delete):
             if _deletes_all_rows(node) and not is_temporary(node.this):
@@ -151,8 +150,6 @@ def _deletes_all_rows(delete: Any) -> bool:
 
 def _read_insert(insert: Any) -> Iterator[Action]:
     """Yield a `copy` for each table from which an INSERT ... SELECT takes rows."""
-    import sqlglot.expressions as exp
-
     query = insert.expression
     if not isinstance(query, exp.Select):
         return
@@ -168,8 +165,6 @@ def _read_insert(insert: Any) -> Iterator[Action]:
 def _read_update(update: Any) -> Iterator[Action]:
     """Yield a `fill` for each column that gets a computed value, and an `overwrite` for each column that gets a constant
     in all rows."""
-    import sqlglot.expressions as exp
-
     has_join = bool(update.this.args.get("joins")) or update.args.get("from_") is not None
     for assignment in update.expressions:
         if not (isinstance(assignment, exp.EQ) and isinstance(assignment.this, exp.Column)):

@@ -4,13 +4,17 @@ For example, `read_columns` returns two `Column` records for the tree of `CREATE
 TEXT)`, of which `id` is `required`. All names are returned in lower case.
 
 A node of sqlglot has its main child in `this`, a second child in `expression`, a list of children in `expressions`, and
-all of its parts by name in `args`. sqlglot is slow to import, so only the functions that need it import it.
+all of its parts by name in `args`.
 """
+
+__lazy_modules__ = ["sqlglot", "sqlglot.expressions"]  # slow to import, and not needed for PostgreSQL
 
 import logging
 import re
 from typing import Any
 
+import sqlglot
+import sqlglot.expressions as exp
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Column, Type, join_qualified_name
@@ -29,8 +33,6 @@ def parse(text: str, dialect: str) -> list[Any]:
 
     For some unsupported statements, sqlglot logs a warning and returns a `Command` node with the unparsed text.
     """
-    import sqlglot
-
     log = logging.getLogger("sqlglot")
     was_disabled = log.disabled
     log.disabled = True
@@ -75,8 +77,6 @@ def _has_child_node(node: Any) -> bool:
 
 def is_temporary(table: Any) -> bool:
     """Return whether a node names a temporary table, such as `#orders` in SQL Server."""
-    import sqlglot.expressions as exp
-
     if any(identifier.args.get("temporary") for identifier in table.find_all(exp.Identifier)):
         return True
     return table.find(exp.TemporaryProperty) is not None
@@ -85,8 +85,6 @@ def is_temporary(table: Any) -> bool:
 def read_columns(create: Any) -> tuple[Column, ...]:
     """Return the columns that a CREATE statement defines. The primary key and `CHECK (... IS NOT NULL)` make columns
     required."""
-    import sqlglot.expressions as exp
-
     definitions = _list_definitions(create)
     columns = [read_column(definition) for definition in definitions if isinstance(definition, exp.ColumnDef)]
     required_names = read_primary_key(create)
@@ -99,8 +97,6 @@ def read_columns(create: Any) -> tuple[Column, ...]:
 
 def read_primary_key(create: Any) -> set[str]:
     """Return the names of the columns in the primary key of a CREATE TABLE."""
-    import sqlglot.expressions as exp
-
     names: set[str] = set()
     for definition in _list_definitions(create):
         if isinstance(definition, exp.ColumnDef) and definition.find(exp.PrimaryKeyColumnConstraint):
@@ -115,15 +111,11 @@ def read_primary_key(create: Any) -> set[str]:
 
 def _list_definitions(create: Any) -> list[Any]:
     """Return the columns and constraints in the parentheses of a CREATE statement, which sqlglot calls `Schema`."""
-    import sqlglot.expressions as exp
-
     return create.this.expressions if isinstance(create.this, exp.Schema) else []
 
 
 def _unwrap_constraint(definition: Any) -> list[Any]:
     """Return the content of `CONSTRAINT name ...`, or any other definition as it is."""
-    import sqlglot.expressions as exp
-
     return definition.expressions if isinstance(definition, exp.Constraint) else [definition]
 
 
@@ -176,15 +168,11 @@ def read_type(data_type: Any) -> Type:
 
 def find_checked_not_null_column(constraint: Any) -> str:
     """Return the column of `CHECK (column IS NOT NULL)`, "" for another constraint."""
-    import sqlglot.expressions as exp
-
     return _find_not_null_column(constraint.this) if isinstance(constraint, exp.CheckColumnConstraint) else ""
 
 
 def _find_not_null_column(condition: Any) -> str:
     """Return the column of `column IS NOT NULL`, "" for another condition."""
-    import sqlglot.expressions as exp
-
     while isinstance(condition, exp.Paren):
         condition = condition.this
     if not isinstance(condition, exp.Not):
@@ -198,8 +186,6 @@ def _find_not_null_column(condition: Any) -> str:
 
 def is_always_true(condition: Any) -> bool:
     """Return whether a condition is missing or, as written, true for every row, such as `1 = 1`."""
-    import sqlglot.expressions as exp
-
     if condition is None:
         return True
     if isinstance(condition, exp.Where | exp.Paren):
@@ -216,8 +202,6 @@ def is_always_true(condition: Any) -> bool:
 def keeps_valid_rows(condition: Any) -> bool:
     """Return whether a condition excludes no rows, or only rows that constraints would reject: rows with missing
     values, invalid references or duplicates."""
-    import sqlglot.expressions as exp
-
     if isinstance(condition, exp.Where | exp.Paren):
         return keeps_valid_rows(condition.this)
     if isinstance(condition, exp.And | exp.Or):
@@ -227,8 +211,6 @@ def keeps_valid_rows(condition: Any) -> bool:
 
 def _looks_up_other_rows(condition: Any) -> bool:
     """Return whether a condition joins another table, or is `[NOT] EXISTS` or `[NOT] IN` with a subquery."""
-    import sqlglot.expressions as exp
-
     if isinstance(condition, exp.EQ):
         return isinstance(condition.left, exp.Column) and isinstance(condition.right, exp.Column)
     test = condition.this if isinstance(condition, exp.Not) else condition
