@@ -46,7 +46,7 @@ class Options(Struct):
 
     def is_on(self, *names: str) -> bool:
         """Return whether a flag is set, and not to false."""
-        return any(value.lower() not in {"false", "0", "none"} for name in names for value in self.values.get(name, ()))
+        return any(value.lower() not in {"false", "0", "none"} for value in self.all(*names))
 
     def is_off(self, name: str) -> bool:
         """Return whether a flag is set to false."""
@@ -94,16 +94,13 @@ def _parse_option(word: str, valued: frozenset[str], options: Options, *, single
     if name in valued:
         return name
     if not word.startswith("--") and not single_dash and len(word) > 2:
-        if word[:2] in valued:
-            options.add(word[:2], _part_of_word(word, word[2:]))
-        else:
-            for index, letter in enumerate(word[1:], start=1):
-                if "-" + letter in valued:
-                    if word[index + 1 :]:
-                        options.add("-" + letter, _part_of_word(word, word[index + 1 :]))
-                        return ""
-                    return "-" + letter
-                options.add("-" + letter, "")
+        for index, letter in enumerate(word[1:], start=1):
+            if "-" + letter in valued:
+                if word[index + 1 :]:
+                    options.add("-" + letter, _part_of_word(word, word[index + 1 :]))
+                    return ""
+                return "-" + letter
+            options.add("-" + letter, "")
         return ""
     options.add(name, "")
     return ""

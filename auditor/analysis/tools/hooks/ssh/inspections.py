@@ -78,7 +78,7 @@ def requires_health(commands: list[Command]) -> bool:
     return any(
         command.is_output_tested and _expects_health(command) and (command.is_polled or not command.is_test_conditional)
         for command in commands
-        if _READS_STATE.match(" ".join(command.words[:16]))
+        if reads_state(" ".join(command.words[:16]))
     )
 
 
@@ -128,7 +128,7 @@ def record_possible_wait(commands: list[Command], context: JobContext) -> None:
         is_decisive = command.output_use == "decisive" or (
             command.fails and bool({"is-active", "rollout"} & set(command.words))
         )
-        if is_decisive and _READS_STATE.match(" ".join(command.words[:16])):
+        if is_decisive and reads_state(" ".join(command.words[:16])):
             decisive = replace(command, fails=True, conditional=False)
             smoke_tests.record_probe(decisive, context, command.name, calls_service=True, is_possible=True)
             return
