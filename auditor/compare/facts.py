@@ -11,7 +11,7 @@ import msgspec
 from msgspec import Struct
 
 from auditor.compare.pipelines import find_siblings, match_pipelines
-from auditor.compare.renames import Leaves, find_successors, is_explanation, leaves
+from auditor.compare.renames import Leaves, find_new_id, find_successors, is_explanation, leaves
 from auditor.evidence.compressed import has_same_record, list_different
 from auditor.model.comparison import FactChange
 from auditor.model.evidence import KINDS, Evidence
@@ -97,7 +97,8 @@ class Changes:
         return [change for kind in kinds for change in self._compare_kind(kind)]
 
     def _compare_kind(self, kind: str) -> Iterator[FactChange]:
-        for old, new in ((getattr(self.old, kind), getattr(self.new, kind)), self._live_facts(kind)):
+        for old_facts, new_facts in ((self.old, self.new), (self.old.live, self.new.live)):
+            old, new = getattr(old_facts, kind), getattr(new_facts, kind)
             identities = {*old, *new} if self.renamed else list_different(old, new)
             before = {self.current_id(identity): identity for identity in sorted(identities) if identity in old}
             for identity in sorted({*before, *(identity for identity in identities if identity in new)}):
@@ -114,9 +115,6 @@ class Changes:
                     if before.get(identity, identity) != identity:
                         self._former_ids[change] = before[identity]
                     yield change
-
-    def _live_facts(self, kind: str) -> tuple[Mapping[str, Fact], Mapping[str, Fact]]:
-        return getattr(self.old.live, kind), getattr(self.new.live, kind)
 
     def relevant_changes(self, control: AskedControl, result: Result) -> list[FactChange]:
         """Return the changed facts that a result depends on. Prefer those of the resource and at the lines of its
@@ -211,14 +209,7 @@ class Changes:
 
     def successor_id(self, identity: str) -> str:
         """Return the ID in the newer document, or the ID of the fact that replaces this one there."""
-        if not self._successors:
-            return self.current_id(identity)
-        renamed_prefix = next((prefix for prefix in prefixes(identity) if prefix in self._successors), None)
-        return (
-            self.current_id(identity)
-            if renamed_prefix is None
-            else self._successors[renamed_prefix] + identity[len(renamed_prefix) :]
-        )
+        return find_new_id(identity, self._successors) or self.current_id(identity)
 
     @cached_property
     def _successors(self) -> dict[str, str]:
@@ -323,8 +314,7 @@ def _count_entries(values: Leaves, parent: str) -> int:
 
 def rename_id(identity: str, names: Mapping[str, str]) -> str:
     """Replace the innermost part of an ID that has a new name."""
-    known_prefix = next((prefix for prefix in prefixes(identity) if prefix in names), None) if names else None
-    return identity if known_prefix is None else names[known_prefix] + identity[len(known_prefix) :]
+    return find_new_id(identity, names) or identity
 
 
 def _with_short_names(renamed: Mapping[str, str], old_id: str, new_id: str) -> Mapping[str, str]:

@@ -58,7 +58,10 @@ def match_results(sides: Sides) -> tuple[Results, Results]:
     """Return the older and the newer results by their current keys, without the passed results that both share."""
     before, after = _index_results(sides.old, sides.new, sides.all_renamed)
     _combine_variants(before, after)
-    _match_by_cause(before, after, sides)
+    # A report has no source text, so two findings are the same if they have the same message, and either the same line
+    # of an unchanged file or the same key in one repository.
+    _match_equal_causes(before, after, sides, _describe_by_content)
+    _match_equal_causes(before, after, sides, _describe_by_key)
     _match_by_location(before, after, sides)
     if sides.changes is not None:
         _match_by_successor(before, after, sides.changes)
@@ -136,13 +139,6 @@ def _add_variant(combined: Result, variant: Result) -> Result:
     listed = {(finding.message, finding.at) for finding in combined.findings}
     additional = [finding for finding in variant.findings if (finding.message, finding.at) not in listed]
     return replace(combined, findings=[*combined.findings, *additional])
-
-
-def _match_by_cause(before: Results, after: Results, sides: Sides) -> None:
-    """Match results that have the same findings or gaps. A report has no source text, so two findings are the same if
-    they have the same message, and either the same line of an unchanged file or the same key in one repository."""
-    _match_equal_causes(before, after, sides, _describe_by_content)
-    _match_equal_causes(before, after, sides, _describe_by_key)
 
 
 def _match_equal_causes(before: Results, after: Results, sides: Sides, describe: _Describe) -> None:

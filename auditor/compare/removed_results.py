@@ -54,18 +54,14 @@ class RemovedResults(Struct, frozen=True, dict=True):
         """Return the type of change and its reason. The type is None if the change is not relevant."""
         if result.status == "not_applicable" or result.subject == "*":
             return None, ""
-        if self.changes is not None:
-            fact = self.changes.remaining_fact(self.old.controls[result.control], result.subject)
-            if fact is not None and fact.recent is False:
+        fact = self.changes and self.changes.remaining_fact(self.old.controls[result.control], result.subject)
+        if fact is not None:
+            if fact.recent is False:
                 return "out of period", "it was released before the audit period"
-            is_evaluated = fact is not None and (result.control, result.aspect, fact.name) in self._keys
-            if fact is not None and fact.only_renamed and not is_evaluated:
+            if fact.only_renamed and (result.control, result.aspect, fact.name) not in self._keys:
                 name = "it still exists" if fact.name == result.subject else f"it was renamed to {fact.name}"
                 return "no longer judged", f"{name}, but is no longer evaluated"
-            sources = [] if fact is not None else self._sources(result)
-        else:
-            sources = self._sources(result)
-        if "|" not in result.subject and sources:
+        elif "|" not in result.subject and (sources := self._sources(result)):
             reasons = [self._reason_not_evaluated(source) for source in sources]
             if all(reasons):
                 return "no longer judged", reasons[0]
@@ -73,11 +69,7 @@ class RemovedResults(Struct, frozen=True, dict=True):
 
     def _sources(self, result: Result) -> list[Source]:
         """Return the sources of a result."""
-        fact = (
-            self.changes.fact_source(self.old.controls[result.control], result.subject)
-            if self.changes is not None
-            else None
-        )
+        fact = self.changes and self.changes.fact_source(self.old.controls[result.control], result.subject)
         if fact is not None:
             return [fact]
         gaps = [self.old.gaps[reason.gap].source for reason in result.reasons if reason.gap is not None]

@@ -61,21 +61,14 @@ def find_successors(old: Evidence, new: Evidence, named_now: Callable[[str], str
     compared = 0
     for kind, identity, fact in sorted(removed, key=lambda entry: (len(entry[1]), entry[1])):
         candidates = added[kind]
-        name = successors.get(identity) or _successor_within(identity, successors)
+        name = find_new_id(identity, successors)
         if name not in candidates:
             compared += len(candidates)
             container = container_of(identity, old.containers)
             if compared <= MAX_PAIRS:
                 name = _most_similar(_fact_leaves(fact, old.containers), container, candidates, new.containers)
             else:
-                name = next(
-                    (
-                        new_identity
-                        for new_identity in candidates
-                        if container_of(new_identity, new.containers) == container
-                    ),
-                    "",
-                )
+                name = next((each for each in candidates if container_of(each, new.containers) == container), "")
         if name in candidates:
             successors.setdefault(identity, name)
             del candidates[name]
@@ -88,10 +81,10 @@ def _fact_leaves(fact: Fact, containers: Mapping[str, str]) -> Leaves:
     return Counter(leaf for leaf in leaves(plain) if "#" not in leaf[1] or not container_of(leaf[1], containers))
 
 
-def _successor_within(identity: str, successors: Mapping[str, str]) -> str:
-    """Return the ID that follows from the new name of a parent. Empty if no parent was renamed."""
-    known_prefix = next((prefix for prefix in prefixes(identity) if prefix in successors), None)
-    return "" if known_prefix is None else successors[known_prefix] + identity[len(known_prefix) :]
+def find_new_id(identity: str, names: Mapping[str, str]) -> str:
+    """Return the ID that follows from the innermost part with a new name. Empty if no part has one."""
+    known_prefix = next((prefix for prefix in prefixes(identity) if prefix in names), None) if names else None
+    return "" if known_prefix is None else names[known_prefix] + identity[len(known_prefix) :]
 
 
 def _most_similar(

@@ -135,7 +135,7 @@ def explain(control: Control) -> str:
             description = f"   {parameter.description}" if parameter.description else ""
             lines.append(f"  {name}: {json_module.dumps(parameter.default)}{description}")
     lines += ["", "Data"]
-    lines += [f"  {', '.join(names)}: {use}" for names, use in _data(control)]
+    lines += [f"  {', '.join(names)}: {_USES[key][0]}" for key, names in control.fact_types().items() if names]
     if control.sources:
         lines.append(f"  source: {' or '.join(control.sources)}")
     if control.frameworks:
@@ -145,11 +145,6 @@ def explain(control: Control) -> str:
     since = f" (since {control.added_in})" if control.added_in else ""
     lines += ["", "References", *_columns([*links, ("Policy source", control.path + since)])]
     return "\n".join(lines) + "\n"
-
-
-def _data(control: Control) -> list[tuple[list[str], str]]:
-    """Return the fact types that a control reads, with their use."""
-    return [(names, _USES[key][0]) for key, names in control.fact_types().items() if names]
 
 
 def _framework(key: str) -> str:

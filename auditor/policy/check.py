@@ -55,16 +55,15 @@ def findings(library: Library, *, only_users: bool = False) -> list[PolicyError]
     problems: list[PolicyError] = list(
         lint(modules, ours=library.ours, known=built_in, inputs=INPUT, parameters=declared)
     )
-    rules = Rules(library.modules)
     for control in (control for control in library.controls.values() if control.path not in built_in):
-        problems += _reads(control, rules)
+        problems += _reads(control, library.rules)
         problems += _fields(control.path, library.modules[control.path])
         problems += () if control.path in library.ours else _unlisted_fields(control, library.modules[control.path])
         problems += _defaults(control)
         if control.title.endswith("."):
             problems.append(StyleError(control.path, control.line, 0, "metadata", "`title` must not end with a period"))
-        problems += _frameworks(control, library)
-        if control.path in library.ours:
+        if control.path in library.ours:  # controls of users can refer to other frameworks
+            problems += (_finding(control, "frameworks", text) for text in unknown_references(control.frameworks))
             problems += _tests(control, library)
             if not control.added_in:
                 problems.append(_finding(control, "metadata", "add `added_in`, the first version with this control"))
@@ -179,13 +178,6 @@ def _defaults(control: Control) -> Iterable[PolicyError]:
                 "parameters",
                 f"the default value of `{name}`, {json.dumps(parameter.default)}, does not match its schema",
             )
-
-
-def _frameworks(control: Control, library: Library) -> Iterable[PolicyError]:
-    """Report unknown editions and clauses in built-in controls. Controls of users can refer to other frameworks."""
-    if control.path in library.ours:
-        for message in unknown_references(control.frameworks):
-            yield _finding(control, "frameworks", message)
 
 
 def _tests(control: Control, library: Library) -> Iterable[PolicyError]:

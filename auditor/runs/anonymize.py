@@ -33,7 +33,7 @@ from auditor.model.place import Source, source_id
 from auditor.model.run import Provenance
 from auditor.runs import anonymize_reviews
 from auditor.runs.anonymize_access import ACCESS_KINDS, anonymize_access
-from auditor.runs.anonymize_names import DEPLOY_KEY_PREFIX, NameReplacer, replace_known_resource_name
+from auditor.runs.anonymize_names import DEPLOY_KEY_PREFIX, NameReplacer
 from auditor.runs.anonymize_questions import anonymize_topic, translate_confirmations
 from auditor.runs.anonymize_services import anonymize_service
 
@@ -153,11 +153,6 @@ def anonymize_run(
     public_provenance = anonymizer.anonymize_provenance(provenance)
     public_causes = [anonymizer.anonymize_cause(cause) for cause in causes]
     return public_evidence, public_provenance, public_causes
-
-
-def anonymize_subject(subject: str, people: Mapping[str, str]) -> str:
-    """Replace the name in the ID of a resource with its pseudonym in `people`, as `anonymize_run` fills it."""
-    return replace_known_resource_name(subject, people)
 
 
 class _PublicSource(NamedTuple):

@@ -47,7 +47,7 @@ _CLUSTER_USER = re.compile(r"(/people/User/)([^`\n]+)")
 """The end of the ID of a cluster's user. The second group is the name."""
 
 
-def replace_known_resource_name(resource: str, pseudonyms: Mapping[str, str]) -> str:
+def anonymize_subject(resource: str, pseudonyms: Mapping[str, str]) -> str:
     """Replace the name in the ID of a resource with its entry in `pseudonyms`, or with `person` if it has none."""
     replacements = {**pseudonyms, "*": "*"}
     for pattern in (_BYPASS_USER, _CLUSTER_USER, NAMED_RESOURCE):

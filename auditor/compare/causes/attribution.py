@@ -1,6 +1,6 @@
 """Assign each difference to one cause. If several causes are possible, the cause is `unknown`."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from functools import cached_property
 from itertools import islice
 
@@ -289,11 +289,8 @@ class Attribution(Struct, frozen=True, dict=True):
         if not rule.source:
             return can_change(rule.cause, control)
         kinds = {kind.partition(".")[0] for names in control.reads.values() for kind in names}
-        return any(rule.source in self._readers.get(kind, ()) for kind in kinds)
-
-    @cached_property
-    def _readers(self) -> Mapping[str, list[str]]:
-        return readers()
+        sources = readers()
+        return any(rule.source in sources.get(kind, ()) for kind in kinds)
 
     def _certain(self, origins: Facts, collecting: list[RuleChange]) -> Facts:
         """Return the origins that changed in the systems, and were not only read for the first or last time."""

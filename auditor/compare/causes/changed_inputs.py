@@ -84,7 +84,7 @@ class ChangedInputs(Struct, frozen=True, dict=True):
             return bool(self.origins.changed_files or self._responses)
         for change in (change for own in self._changes.values() for change in own):
             if set(self._files(change.sources)) - ignored or (not change.is_activity and self._is_live_change(change)):
-                old, new = (words & set(_texts(_plain(fact))) for fact in _versions(changes, change.fact))
+                old, new = (words & set(_texts(msgspec.to_builtins(fact))) for fact in _versions(changes, change.fact))
                 if old != new:
                     return True
         return False
@@ -251,7 +251,7 @@ class ChangedInputs(Struct, frozen=True, dict=True):
             sources = frozenset(
                 evidence.sources[name].uri
                 for evidence, version in zip((changes.old, changes.new), versions, strict=True)
-                for name in _locations(_plain(version))
+                for name in _locations(msgspec.to_builtins(version))
                 if name in evidence.sources
             )
             is_working = fact.kind == "branch" and not any(getattr(one, "production", False) for one in versions)
@@ -280,7 +280,7 @@ def _quoted_sources(result: Result, report: Report) -> set[str]:
     """Return the URIs of the findings and gaps of a result, and of the paths behind a number of people."""
     names = {*(one.at.source for one in result.findings), *(gap.source for gap in _gaps(result, report).values())}
     if result.control == PEOPLE_CONTROL:
-        names.update(_locations(_plain(report.services.get(result.subject))))
+        names.update(_locations(msgspec.to_builtins(report.services.get(result.subject))))
     return {report.sources[name].uri for name in names if name in report.sources}
 
 
@@ -292,10 +292,6 @@ def _versions(changes: Changes, change: FactChange) -> tuple[Fact | None, Fact |
         return next((fact for fact in facts if fact and fact.origin == changes.former[change][1]), None)
 
     return find(changes.old, changes.former_id(change)), find(changes.new, change.id)
-
-
-def _plain(fact: Fact | None) -> Any:
-    return msgspec.to_builtins(fact)
 
 
 def _locations(value: Any) -> Iterator[str]:

@@ -176,10 +176,8 @@ class Checkouts:
                 only_commit = self.find(file, bool, bool(before), bool(after))
             return text, [Edit(range(0), only_commit)]
         old = next((data for data in repository.versions(path) if content_hash(data) == before), None)
-        if old is None:
-            return text, [Edit(range(0), only_commit)]
-        was, now = old.splitlines(), new.splitlines()
-        if len(was) + len(now) > MAX_LINES:
+        was, now = (old or b"").splitlines(), new.splitlines()
+        if old is None or len(was) + len(now) > MAX_LINES:
             return text, [Edit(range(0), only_commit)]
         blocks = [code for code in SequenceMatcher(None, was, now, autojunk=False).get_opcodes() if code[0] != "equal"]
         edits = []

@@ -40,11 +40,10 @@ def find(commits: Commits, base: str, head: str) -> Change:
             else "Set the target branch with --base BRANCH."
         )
         raise UsageError(f"{name} and {head or 'the current commit'} have no common history.", hint)
+    after = tip if head else ""
     if len(merge_bases) > 1:  # one merge base can contain a finding that is fixed in another
-        return Change(
-            target, tip if head else "", f"{name} at {target[:12]} (there are several merge bases)", target, name
-        )
-    return Change(merge_bases[0], tip if head else "", f"{name} at {merge_bases[0][:12]}", target, name)
+        return Change(target, after, f"{name} at {target[:12]} (there are several merge bases)", target, name)
+    return Change(merge_bases[0], after, f"{name} at {merge_bases[0][:12]}", target, name)
 
 
 def _find_commit(commits: Commits, name: str, option: str) -> str:

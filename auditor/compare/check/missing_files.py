@@ -5,7 +5,7 @@ import re
 from pathlib import Path
 
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS
-from auditor.compare.check.renames import Moves
+from auditor.compare.check.renames import Moves, join_path
 from auditor.compare.facts import Changes
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
@@ -70,11 +70,11 @@ def require_for_deployments(changes: Changes, moves: Moves, subfolder: Path, exi
 def _edits_manifest_input(changes: Changes, moves: Moves, subfolder: Path) -> bool:
     """Return whether a missing manifest can refer to a changed file. The facts then need not differ."""
     pipelines = {
-        posixpath.normpath((subfolder / side.sources[pipeline.at.source].uri).as_posix())
+        join_path(subfolder, side.sources[pipeline.at.source].uri)
         for side in (changes.old, changes.new)
         for pipeline in side.pipeline.values()
     }
-    changed = _list_changed(moves) - pipelines
+    changed = moves.changed - pipelines
     for files in (moves.old.files, moves.new.files):
         charts = tuple(path.removesuffix("Chart.yaml") for path in files if posixpath.basename(path) == "Chart.yaml")
         for path in changed & files.keys():  # a link can lead to manifests, and a chart can read each of its files
@@ -97,7 +97,7 @@ def require_for_change(moves: Moves, *, edits_rules: bool) -> None:
     if not (readings := placeholders.list_searches()):
         return
     old, new = moves.old.files, moves.new.files
-    changed = _list_changed(moves)
+    changed = moves.changed
     before, after = ({side[path].id for path in changed if path in side} for side in (old, new))
     for reading in readings:
         is_changed = reading.object_id in after or (reading.object_id in before and not reading.has_other_format)
@@ -105,8 +105,3 @@ def require_for_change(moves: Moves, *, edits_rules: bool) -> None:
         reading.is_required |= edits_rules and reading.may_be_source
     if edits_rules or any(path.endswith("CODEOWNERS") for path in changed):
         placeholders.require("risk_path")
-
-
-def _list_changed(moves: Moves) -> set[str]:
-    old, new = moves.old.files, moves.new.files
-    return {path for path in old.keys() | new.keys() if old.get(path) != new.get(path)}

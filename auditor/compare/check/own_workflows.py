@@ -66,7 +66,7 @@ def find_relaxations(
         missing = [] if any(not one.event for one in stated) else ["no longer runs"]
         differences, files = min(candidates, key=lambda one: len(one[0]), default=(missing, []))
         differences = [each for each in differences if all(each != one.why for one in stated)]
-        edited = [path for path in (*paths, *files) if moves.old.files.get(path) != moves.new.files.get(path)]
+        edited = [path for path in (*paths, *files) if path in moves.changed]
         for path in (edited or paths[:1]) if differences else ():
             texts = [*found.get(Path(path), ()), *(f"{was.name}: {difference}" for difference in differences)]
             found[Path(path)] = list(dict.fromkeys(texts))

@@ -28,8 +28,10 @@ class Moves:
         """Former path -> new path."""
         self.submodules = {path for path, entry in new.files.items() if entry.kind == SUBMODULE} - old.files.keys()
         """Submodules that the change adds."""
+        self.changed = {path for path in old.files | new.files if old.files.get(path) != new.files.get(path)}
+        """Files that the change adds, edits or removes."""
         self._has_same_paths = old.files.keys() == new.files.keys()
-        self._edited = {path: entry for path, entry in old.files.items() if entry != new.files.get(path)}
+        self._edited = {path: entry for path, entry in old.files.items() if path in self.changed}
 
     def renamed_ids(self, containers: Iterable[str]) -> dict[str, str]:
         """Return the beginning of each former ID -> its new name. IDs begin with the name of a repository, which can be
@@ -55,7 +57,7 @@ class Moves:
 
     def find_path(self, path: str, subfolder: Path) -> str:
         """Return the new path of a file or folder, "" if it was not renamed. Both are relative to `subfolder`."""
-        former = posixpath.normpath((subfolder / path).as_posix())
+        former = join_path(subfolder, path)
         new_path = self.files.get(former) or self.folders.get(former)
         return posixpath.relpath(new_path, subfolder.as_posix()) if new_path else ""
 
@@ -119,6 +121,11 @@ class Moves:
         return any(summarize(file, old) != summarize(file, new) for summarize in summaries)
 
 
+def join_path(subfolder: Path, path: str) -> str:
+    """Return the path in the repository for a path that is relative to `subfolder`."""
+    return posixpath.normpath((subfolder / path).as_posix())
+
+
 def _may_contain(root: Path, path: str, patterns: Iterable[re.Pattern[bytes]]) -> bool:
     """Return whether a file contains a pattern, or is not in a partial clone. A collector that needs it then opens it."""
     try:
@@ -143,6 +150,3 @@ def _renamed_folders(files: Mapping[str, str], new: Tree) -> Iterator[tuple[str,
         name = names.most_common(1)[0][0]
         if name != "." and not (new.folder / folder).exists():
             yield folder, name
-
-
-__all__ = ["Moves"]

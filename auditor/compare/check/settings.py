@@ -218,14 +218,8 @@ def _disabled_controls(old_report: Report, new_report: Report, listed: Container
         if result.control in evaluated and result.status != "not_applicable" and not is_listed:
             keys = ((result.control, result.aspect, prefix) for prefix in prefixes(result.subject))
             candidates = [new_results[key] for key in keys if key in new_results]
-            new_result = next(
-                (
-                    candidate
-                    for candidate in candidates
-                    if candidate.subject == result.subject or candidate.status == "unknown"
-                ),
-                None,
-            )
+            successors = (each for each in candidates if each.subject == result.subject or each.status == "unknown")
+            new_result = next(successors, None)
             if reason := _explain_relaxation(result, new_result, old_report, new_report, known_controls):
                 yield f"{result.control} {result.subject}: {reason}"
 

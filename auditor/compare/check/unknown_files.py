@@ -14,7 +14,7 @@ from auditor.analysis.questions import list_questions
 from auditor.analysis.questions.unknown_results import find_topics
 from auditor.compare.check.lines import read_lines
 from auditor.compare.check.overlays import Overlays
-from auditor.compare.check.renames import Moves
+from auditor.compare.check.renames import Moves, join_path
 from auditor.compare.still_unknown import is_unevaluated
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.gap import Gap
@@ -40,7 +40,7 @@ def find(before: Evidence, evidence: Evidence, report: Report, moves: Moves, sub
     """Return the changed files that cannot be evaluated at all, or that have a new gap which makes results unknown.
     `before`: the evidence before the change. `subfolder`: folder of the configuration."""
     old, new = moves.old.files, moves.new.files
-    changed = {path for path in old.keys() | new.keys() if old.get(path) != new.get(path)}
+    changed = moves.changed
     reasons = (reason for result in report.results if result.status == "unknown" for reason in result.reasons)
     in_results = {reason.gap for reason in reasons}
     inputs: dict[str, set[str]] = {}
@@ -64,7 +64,7 @@ def find(before: Evidence, evidence: Evidence, report: Report, moves: Moves, sub
             found.unevaluated.add(number)
             found.paths.update(dict.fromkeys(paths - found.paths.keys(), number))
         elif number in in_results and not _needs_server(gap) and source is not None and source.kind == "file":
-            path = _join(subfolder, source.uri)
+            path = join_path(subfolder, source.uri)
             if path in changed and path in new:
                 if _hides_whole_file(gap, source.collector, moves.new.folder / path, evidence):
                     found.unevaluated.add(number)
@@ -111,12 +111,12 @@ def _find_changed_inputs(
         if gap.kind == "chart.containers":
             identity = gap.path if gap.path in evidence.chart else posixpath.dirname(gap.path)
             if (chart := evidence.chart.get(identity)) is not None and chart.production is not False:
-                folder = posixpath.dirname(_join(subfolder, evidence.sources[chart.at.source].uri))
-                values = [_join(subfolder, name) for name in chart.values]
+                folder = posixpath.dirname(join_path(subfolder, evidence.sources[chart.at.source].uri))
+                values = [join_path(subfolder, name) for name in chart.values]
                 paths = find_chart_inputs(change, folder, values, only_dependencies=gap.path == f"{identity}/charts")
                 yield from ((name, paths) for name in (gap.path, identity, f"{identity}/templates"))
         elif (source := evidence.sources.get(gap.source)) and source.kind == "file" and not gap.unsupported:
-            path = _join(subfolder, source.uri)
+            path = join_path(subfolder, source.uri)
             if gap.kind == "chart":
                 values = [name for name in changed if name.startswith(posixpath.normpath(f"{path}/values"))]
                 yield gap.path, find_chart_inputs(change, path.removesuffix("."), values, only_dependencies=False)
@@ -133,7 +133,7 @@ def _add_deliveries(
     for source in (each for each in sources if each and each.fingerprint not in known):
         if any(each.id == source.question and each.state == "confirmed" for each in list_questions(report)):
             continue
-        paths = {_join(subfolder, evidence.sources[name].uri) for name in source.files if name in evidence.sources}
+        paths = {join_path(subfolder, evidence.sources[name].uri) for name in source.files if name in evidence.sources}
         for number, gap in enumerate(report.gaps):
             if gap.kind == "workload" and gap.topic and gap.topic.id == source.question:
                 found.paths.update(dict.fromkeys((paths & changed or paths) - found.paths.keys(), number))
@@ -149,12 +149,12 @@ def _add_overlays(
     changed = {path for path in changed if path.endswith(_KUSTOMIZE_FILES) and not path.startswith(".github/")}
     if not changed:
         return
-    read = {_join(subfolder, source.uri) for source in evidence.sources.values() if source.sha256}
+    read = {join_path(subfolder, source.uri) for source in evidence.sources.values() if source.sha256}
     reasons = {reason.gap for result in report.results if result.status == "unknown" for reason in result.reasons}
     gaps = {number: gap for number, gap in enumerate(report.gaps) if gap.kind == "workload" and not _needs_server(gap)}
     clusters = {gap.path for number, gap in gaps.items() if number in reasons}  # a result names only one such gap
     incomplete = {
-        _join(subfolder, source.uri): number
+        join_path(subfolder, source.uri): number
         for number, gap in reversed(gaps.items())
         if gap.path in clusters and (source := report.sources.get(gap.source)) and source.uri.endswith(KUSTOMIZATIONS)
     }
@@ -182,7 +182,3 @@ def _hides_whole_file(gap: Gap, collector: str, path: Path, evidence: Evidence) 
     except files.Unreadable, TextError:
         return True
     return False
-
-
-def _join(subfolder: Path, uri: str) -> str:
-    return posixpath.normpath((subfolder / uri).as_posix())

@@ -7,7 +7,7 @@ from pathlib import Path, PurePosixPath
 from auditor.analysis.migrations.finding import goes_back
 from auditor.analysis.scope.services import names_system
 from auditor.compare.check.edited_jobs import may_affect_job
-from auditor.compare.check.renames import Moves
+from auditor.compare.check.renames import Moves, join_path
 from auditor.compare.check.unknown_files import UnknownFiles, list_confirmed_gaps
 from auditor.discovery import unsupported_ci
 from auditor.discovery.base import NOT_LIVE
@@ -42,7 +42,7 @@ def find(
     files_by_product: dict[str, set[str]] = {}
     declared = _files_of_other_systems(after, tops, subfolder)
     for product, path in (*_unsupported_files(before, subfolder), *_unsupported_files(after, subfolder), *declared):
-        if moves.old.files.get(path) != moves.new.files.get(path):
+        if path in moves.changed:
             files_by_product.setdefault(product, set()).add(path)
     for path, _ in _find_edited_unknown_jobs(after, moves, subfolder):
         files_by_product.setdefault(UNKNOWN_JOB, set()).add(path)
@@ -83,7 +83,7 @@ def _unsupported_files(report: Report, subfolder: Path) -> Iterator[tuple[str, s
     repository."""
     for entry in report.unsupported:
         for file in entry.files:
-            yield entry.product, _normalize(subfolder / file)
+            yield entry.product, join_path(subfolder, file)
 
 
 def _files_of_other_systems(report: Report, tops: Iterable[Path], subfolder: Path) -> Iterator[tuple[str, str]]:
@@ -92,7 +92,7 @@ def _files_of_other_systems(report: Report, tops: Iterable[Path], subfolder: Pat
     for top in tops if names else ():
         for product, files in find_platforms(top / subfolder):
             if any(names_system(name, product) for name in names):
-                yield from ((product, _normalize(subfolder / file)) for file in files)
+                yield from ((product, join_path(subfolder, file)) for file in files)
 
 
 def _find_edited_unknown_jobs(report: Report, moves: Moves, subfolder: Path) -> Iterator[tuple[str, int]]:
@@ -102,15 +102,16 @@ def _find_edited_unknown_jobs(report: Report, moves: Moves, subfolder: Path) -> 
     for number, gap in enumerate(report.gaps):
         if gap.kind in {"job.releases", "job.touches"} and gap.source in report.sources and number not in confirmed:
             source = report.sources[gap.source]
-            path = _normalize(subfolder / source.uri)
-            is_changed = moves.old.files.get(path) != moves.new.files.get(path)
-            if is_changed and (source.collector != "github_actions" or may_affect_job(moves, path, gap.line)):
+            path = join_path(subfolder, source.uri)
+            if path in moves.changed and (
+                source.collector != "github_actions" or may_affect_job(moves, path, gap.line)
+            ):
                 yield path, number
 
 
 def _unread_migrations(report: Report, moves: Moves, subfolder: Path) -> Iterator[str]:
     """Yield the new files in folders for migrations that no collector read, except those that revert a migration."""
-    read = {_normalize(subfolder / source.uri) for source in report.sources.values() if source.sha256}
+    read = {join_path(subfolder, source.uri) for source in report.sources.values() if source.sha256}
     for path in sorted(moves.new.files.keys() - moves.old.files.keys() - set(moves.files.values()) - read):
         file = PurePosixPath(path)
         folders = {folder.lower() for folder in file.parts[:-1]}
@@ -123,14 +124,3 @@ def _unread_migrations(report: Report, moves: Moves, subfolder: Path) -> Iterato
             and file.is_relative_to(subfolder.as_posix())
         ):
             yield path
-
-
-def _normalize(path: Path) -> str:
-    """Return a path without `..`."""
-    parts: list[str] = []
-    for part in path.as_posix().split("/"):
-        if part == ".." and parts:
-            parts.pop()
-        elif part not in {".", ""}:
-            parts.append(part)
-    return "/".join(parts)

@@ -142,12 +142,7 @@ class _ResultBuilder:
         source_ids: set[str] = set()
         for failure in row.failures:
             source_ids.update(at.source for at in (failure.at, failure.related, failure.fix_at) if at is not None)
-        sources = {}
-        for source_id in source_ids:
-            source = self._find_source(source_id)
-            if source is not None:
-                sources[source_id] = source
-        return sources
+        return {name: source for name in source_ids if (source := self._find_source(name)) is not None}
 
     def _build_finding(
         self, control_id: str, failure: Failure, row: SubjectResult, sources: Mapping[str, Source]

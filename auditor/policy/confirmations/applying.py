@@ -120,9 +120,7 @@ class _QuestionEditor:
     def complete_question(self, question: Question, parts: Sequence[Question]) -> Question:
         """Return a joined question with the confirmations of all its parts, or else with at least one answer."""
         if question.state == "confirmed":
-            indexes: list[int] = []
-            for part in parts:
-                indexes += part.confirmations
+            indexes = (index for part in parts for index in part.confirmations)
             other_indexes = list(dict.fromkeys(indexes))[1:]  # the first one is in the field `confirmation`
             return replace(question, other_confirmations=other_indexes or UNSET)
         answers = self._offer_statements(question)

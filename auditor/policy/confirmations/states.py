@@ -36,7 +36,6 @@ from auditor.policy import waivers
 from auditor.policy.confirmations.questions import ConfirmableQuestions
 from auditor.policy.current_people import CurrentPeople
 
-_VALID_STATES = waivers.SOUND
 _MIN_SIMILARITY = 0.9
 """The IDs of one repository have much in common, so only a very similar one is suggested."""
 
@@ -106,7 +105,7 @@ class ConfirmationStates:
     def _end_duplicates(self) -> None:
         """End the valid confirmations that a later one replaces. After a rename, two IDs can name one question."""
         for index, question_id in enumerate(self.question_ids):
-            if self.index_by_id[question_id] != index and self._states[index] in _VALID_STATES:
+            if self.index_by_id[question_id] != index and self._states[index] in waivers.SOUND:
                 self._states[index] = "duplicate"
 
     def _end_contradicted(self) -> None:
@@ -136,7 +135,7 @@ class ConfirmationStates:
     def _find_confirmed_ids(self) -> set[str]:
         """Return the IDs of the questions whose confirmations are valid so far."""
         pairs = zip(self.question_ids, self._states, strict=True)
-        return {question_id for question_id, state in pairs if state in _VALID_STATES}
+        return {question_id for question_id, state in pairs if state in waivers.SOUND}
 
     def explain_absence(self, question_id: str, entry: ConfirmationSpec) -> ConfirmationState:
         """Return the state of a confirmation whose question is not in the report."""
@@ -202,7 +201,7 @@ class ConfirmationStates:
         questions = []
         for question in self._questions.by_id.values():
             is_open = question.state == "open"
-            is_confirmed = state_by_id.get(question.id) in _VALID_STATES
+            is_confirmed = state_by_id.get(question.id) in waivers.SOUND
             if is_confirmed and is_open:
                 continue
             needs_permission = any(answer.type == "permission" for answer in question.answers)

@@ -193,7 +193,7 @@ def _on_cycles(graph: dict[Path, set[Path]]) -> list[Path]:
     fast."""
     remaining = graph
     while True:
-        referenced = set().union(*remaining.values()) if remaining else set()
+        referenced = set().union(*remaining.values())
         nodes = set(remaining)
         connected = {
             node: targets & nodes for node, targets in remaining.items() if targets & nodes and node in referenced

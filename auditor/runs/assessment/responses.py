@@ -8,7 +8,7 @@ from auditor.model.assessment import Assessment, ChangeDeviation, Deviation, Ite
 from auditor.model.configuration import REGISTER, ManagementResponse
 from auditor.policy.waivers import matches_any
 from auditor.reports.common.words import one_line
-from auditor.runs.anonymize import anonymize_subject
+from auditor.runs.anonymize_names import anonymize_subject
 from auditor.runs.assessment.period import Period
 
 

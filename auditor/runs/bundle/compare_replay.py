@@ -28,6 +28,7 @@ from auditor.runs.bundle.archive import MAX_FILE, MAX_FILES, NOT_CHECKED_HERE, I
 from auditor.runs.bundle.replay import ANSWERS, EARLIER_RULES, EVIDENCE, FILES, PROVING_RUNS, servers
 from auditor.runs.bundle.replay_differences import ReplayResult
 from auditor.runs.store import Store
+from auditor.runs.store.references import names_in_index
 from auditor.words import plural, shorten_lines
 from auditor.workers import Workers
 
@@ -193,8 +194,7 @@ def _uses_servers(store: Store, run: Run) -> bool:
 def _has_changed_responses(store: Store, run: Run) -> bool:
     """Return whether a server returned different responses to the same request. Facts can then be based on an earlier
     response."""
-    index = msgspec.json.decode(store.content(run.month, run.answers), type=dict[str, str])
-    groups = store.contents(run.month, index.values())
+    groups = store.contents(run.month, names_in_index(store.content(run.month, run.answers)))
     return any(
         response.changed
         for data in groups

@@ -48,8 +48,11 @@ def _find_obstacle(checks: Sequence[Check]) -> Check | None:
 
 def list_claims(checks: Sequence[Check], state: str) -> list[str]:
     """Return what the checks with this state are about, each as the object of "proves"."""
-    claims = (_CLAIMS[check.what] for check in checks if check.state == state and check.what in _CLAIMS)
-    return [claim if claim.startswith(("who ", "when ")) else f"that {claim}" for claim in claims]
+    return [_as_object(_CLAIMS[check.what]) for check in checks if check.state == state and check.what in _CLAIMS]
+
+
+def _as_object(claim: str) -> str:
+    return claim if claim.startswith(("who ", "when ")) else f"that {claim}"
 
 
 def conclude(checks: Sequence[Check]) -> str:
@@ -58,11 +61,8 @@ def conclude(checks: Sequence[Check]) -> str:
         return f"Invalid, so nothing is proven. {wrong.said}"
     claims = [(_CLAIMS[check.what], check.state == "proven") for check in checks if check.what in _CLAIMS]
     proven = [claim for claim, is_proven in claims if is_proven]
-    unproven = [
-        claim if claim.startswith(("who ", "when ")) else f"that {claim}"
-        for claim, is_proven in reversed(claims)  # the pages first, because an assessor reads them
-        if not is_proven
-    ]
+    # the pages first, because an assessor reads them
+    unproven = [_as_object(claim) for claim, is_proven in reversed(claims) if not is_proven]
     return f"Proven: {'; '.join(proven)}. Not proven: {'; '.join([*unproven, NEVER_PROVEN])}."
 
 

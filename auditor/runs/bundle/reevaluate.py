@@ -19,11 +19,10 @@ from auditor.analysis.independence import AGENTS_SINCE
 from auditor.errors import AuditorError
 from auditor.evidence.chunks import hash_pieces
 from auditor.evidence.consistency import inconsistencies
-from auditor.model.control import Key
 from auditor.model.evidence import Evidence
 from auditor.model.formats import FIRST_RELEASE, FORMAT
 from auditor.model.report import Report
-from auditor.model.run import DeclaredProcesses, Run, Tree
+from auditor.model.run import DeclaredProcesses, Run
 from auditor.policy import evaluation, verdict
 from auditor.policy import library as policies
 from auditor.policy.engine.embedded import EmbeddedEngine
@@ -35,6 +34,7 @@ from auditor.runs.bundle import parallel
 from auditor.runs.bundle.archive import MAX_FILE, InvalidBundle
 from auditor.runs.bundle.earlier_runs import EarlierRun, with_stored_facts
 from auditor.runs.store import Store
+from auditor.runs.store.references import names_in_tree
 from auditor.version import parse_version
 from auditor.words import plural, shorten_lines
 from auditor.workers import Workers
@@ -137,8 +137,8 @@ def check(
 
     `sizes` contains the size of each content. If `most` is not 0, at most this number of runs is selected at random.
     """
-    later = [run.number for run in runs if is_later(run)]
-    needed = [number for number in _runs_to_evaluate(runs) if number not in set(later)]
+    later = {run.number for run in runs if is_later(run)}
+    needed = [number for number in _runs_to_evaluate(runs) if number not in later]
     # the selection must be unpredictable, or the other runs could be manipulated
     selected = set(random.SystemRandom().sample(needed, most) if 0 < most < len(needed) else needed)
     positions = {number: position for position, number in enumerate(sorted(selected), 1)}
@@ -160,14 +160,13 @@ def check(
         custom_policies.update(_custom_policies(library))
         overriding.update(find_overriding(library.modules, library.ours) if library.ours else ())
         changed_policies.update(() if library.release else _changed_policies(library.modules))
-        identical = 0
         chosen = [run for run in same_policies if run.number in selected]
         evaluator = _Evaluator(library, sizes)
         here = functools.partial(evaluator.evaluate, jobs=workers.jobs if workers else 0, progress=show)
         outcomes = parallel.check_runs(workers, store, chosen, evaluator.in_worker, here, show)
         with evaluator.loaded, closing(outcomes):
             for run, (match, seconds) in zip(chosen, outcomes, strict=True):
-                identical += match.kind == "identical"
+                exact += match.kind == "identical"
                 incomplete += [run.number] if match.kind == "incomplete" else []
                 differences += [f"run {run.number}: {difference}" for difference in match.differences]
                 failure_time += seconds if run.summary.get("error") else 0
@@ -175,7 +174,6 @@ def check(
                     raise InvalidBundle(
                         f"Run {run.number}: its policies fail, after {failure_time:,.0f} seconds in total."
                     )
-        exact += identical
         # A run of a later release gains nothing by stating format 1.
         if (
             library.release
@@ -187,7 +185,7 @@ def check(
         sorted(selected),
         exact,
         len(needed) - len(selected),
-        later,
+        sorted(later),
         sorted(custom_policies),
         sorted(changed_policies),
         incomplete,
@@ -278,8 +276,7 @@ def load_documents(store: Store, run: Run, sizes: Mapping[str, int]) -> tuple[Ev
     record."""
     try:
         for document in (run.evidence, run.report):
-            tree = msgspec.json.decode(store.content(run.month, document.tree), type=Tree)
-            if sum(sizes[name] for name in [*tree.members.values(), *tree.pieces.values()]) > MAX_FILE:
+            if sum(sizes[name] for name in names_in_tree(store.content(run.month, document.tree))) > MAX_FILE:
                 raise InvalidBundle(f"Run {run.number}: its data is larger than {MAX_FILE >> 20:,} MiB.")
         evidence, report = store.evidence(run), store.report(run)
         if problem := next(inconsistencies(evidence, is_stored=True), ""):
@@ -336,7 +333,7 @@ def _refuse(run: Run, differences: list[str]) -> InvalidBundle:
 
 def _different_results(old: Report, new: Report) -> Iterator[str]:
     """Yield each result whose status differs."""
-    before, after = _statuses(old), _statuses(new)
+    before, after = ({result.key: result.status for result in report.results} for report in (old, new))
     errors = {
         result.key: result.reasons[0].text for result in new.results if result.status == "error" and result.reasons
     }
@@ -345,7 +342,3 @@ def _different_results(old: Report, new: Report) -> Iterator[str]:
         if old_status != new_status:
             reason = f" ({errors[key]})" if key in errors else ""
             yield f"{key[0]}, {key[1]}, {key[2]}: {old_status} in the report, {new_status} in the new evaluation{reason}"
-
-
-def _statuses(report: Report) -> Mapping[Key, Any]:
-    return {result.key: result.status for result in report.results}

@@ -171,17 +171,11 @@ def check(
         "The readings are not compared with the responses of servers.",
         "The bundle cannot show whether there were later readings.",
         *_describe_agents(derived, current),
-        *(
-            []
-            if packed.marked is not None
-            else ["The register in the bundle does not mark bypasses and emergency changes."]
-        ),
-        *(
-            []
-            if identical
-            else ["Another build of `auditor` wrote the register. Its texts differ, but not its results."]
-        ),
     ]
+    if packed.marked is None:
+        details.append("The register in the bundle does not mark bypasses and emergency changes.")
+    if not identical:
+        details.append("Another build of `auditor` wrote the register. Its texts differ, but not its results.")
     return Check.proven(WHAT, said, details=details), derived
 
 

@@ -350,14 +350,9 @@ class _BundleChecks:
                 hint="To add a timestamp, use `auditor export --timestamp-url URL`.",
             )
         stamped_file = SIGNATURE if SIGNATURE in self._zip.files else MANIFEST
-        try:
-            moment, authority = timestamp.verify_timestamp(
-                self._zip.content(STAMP), self._zip.content(stamped_file), authorities, self._primitives.timestamps
-            )
-        except BundleError as error:
-            if authorities:
-                raise
-            return Check.not_proven(name, f"The timestamp was not verified: {error}", hint=error.hint)
+        moment, authority = timestamp.verify_timestamp(
+            self._zip.content(STAMP), self._zip.content(stamped_file), authorities, self._primitives.timestamps
+        )
         if authorities:
             return Check.proven(name, f"The bundle existed at {moment}, according to {authority}.")
         return Check.not_proven(

@@ -176,12 +176,10 @@ def _control_lines(history: History, width: int, *, verbose: bool) -> Iterator[L
         yield from _sparkline_lines(history, rows, width)
         yield EMPTY
     parts = [f"{plural(passed_count, 'control')} passed in every run"]
-    parts += [f"{counts['not_applicable']} had no resource to evaluate"] if counts["not_applicable"] else []
-    parts += (
-        [f"{counts['not asked']} {inflect(counts['not asked'], 'was', 'were')} not evaluated"]
-        if counts["not asked"]
-        else []
-    )
+    if count := counts["not_applicable"]:
+        parts.append(f"{count} had no resource to evaluate")
+    if count := counts["not asked"]:
+        parts.append(f"{count} {inflect(count, 'was', 'were')} not evaluated")
     yield Line(Text(", ".join(parts) + "."), 0, 2)
 
 

@@ -137,7 +137,7 @@ class _TimelineBuilder:
             self._change_waiver(number, key)
         self.timeline.settings += self.settings.add_run(entry, run_reference(entry))
         for find_changes in (self._container_changes, self._scope_changes, self._control_changes):
-            self.timeline.redefined += find_changes(entry, names, first=previous is None)
+            self.timeline.redefined += find_changes(entry, first=previous is None)
         if previous is not None and previous.run.policies != entry.run.policies:
             self.timeline.redefined += self._policy_changes(previous, entry)
 
@@ -200,7 +200,7 @@ class _TimelineBuilder:
         if waiver != last.waiver:
             self.timeline.results[key].append(ResultChange(number, last.result, waiver))
 
-    def _container_changes(self, entry: RunEntry, names: Mapping[str, str], *, first: bool) -> Iterator[Redefined]:
+    def _container_changes(self, entry: RunEntry, *, first: bool) -> Iterator[Redefined]:
         """Yield added, removed and renamed repositories and clusters."""
         old = self.members.get("containers", b"{}")
         if not self._has_changed("containers", entry) or first:
@@ -218,7 +218,7 @@ class _TimelineBuilder:
                 else:
                     yield Redefined(what="container", name=name, before=old_name, after=name, run=run)
 
-    def _scope_changes(self, entry: RunEntry, names: Mapping[str, str], *, first: bool) -> Iterator[Redefined]:
+    def _scope_changes(self, entry: RunEntry, *, first: bool) -> Iterator[Redefined]:
         """Yield changed settings of `scope`."""
         old = self.members.get("scope", b"{}")
         if not self._has_changed("scope", entry) or first:
@@ -232,7 +232,7 @@ class _TimelineBuilder:
             if texts[0] != texts[1]:
                 yield Redefined(what="scope", name=name, before=texts[0], after=texts[1], run=run_reference(entry))
 
-    def _control_changes(self, entry: RunEntry, names: Mapping[str, str], *, first: bool) -> Iterator[Redefined]:
+    def _control_changes(self, entry: RunEntry, *, first: bool) -> Iterator[Redefined]:
         """Yield changes of the controls: evaluated aspects, enforcement and parameters."""
         if not self._has_changed("controls", entry):
             return

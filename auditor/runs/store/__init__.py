@@ -51,6 +51,7 @@ RUNS = "runs"
 PRUNED = "pruned"
 UPGRADE_HINT = "Use the version of `auditor` that wrote it, or a later one."
 VERIFY_HINT = "Run `auditor store verify` to find missing and changed files."
+_COPY_HINT = "If you copied the store, copy all of its files."
 _RECORD = re.compile(rf"{RUNS}/(\d{{8}})\.json")
 _MAX_ATTEMPTS = 100
 """How often a record is written again because another writer took its number."""
@@ -112,15 +113,9 @@ class Store:
         self.organization = self._read_organization(data) if data is not None else ""
         """Name of the organization. Empty if the store has no runs yet."""
         if data is None and any(map(_RECORD.fullmatch, self.objects.names(RUNS))):
-            raise self.error(
-                f"{FILE} is missing, although the store contains runs",
-                "If you copied the store, copy all of its files.",
-            )
+            raise self.error(f"{FILE} is missing, although the store contains runs", _COPY_HINT)
         if data is None and any(self.objects.names(contents.REGISTER + "/readings")):
-            raise self.error(
-                f"{FILE} is missing, although the store contains a register of changes",
-                "If you copied the store, copy all of its files.",
-            )
+            raise self.error(f"{FILE} is missing, although the store contains a register of changes", _COPY_HINT)
 
     def error(self, problem: str, hint: str = "") -> StoreError:
         """Return an error that names the store."""
@@ -167,10 +162,7 @@ class Store:
         paths = [path for path in self.objects.names(RUNS) if _RECORD.fullmatch(path)]
         for number, path in enumerate(paths, 1):
             if path != record_path(number):
-                raise self.error(
-                    f"{record_path(number)} is missing",
-                    f"If you copied the store, copy all of its files. {VERIFY_HINT}",
-                )
+                raise self.error(f"{record_path(number)} is missing", f"{_COPY_HINT} {VERIFY_HINT}")
         return paths
 
     def runs(self) -> list[Run]:
@@ -325,12 +317,10 @@ class Store:
     def _join[D](self, run: Run, stored: Document, join: Callable[[Tree, Mapping[str, Any], Read], D]) -> D:
         """Assemble a document from its parts."""
         try:
-            return join(self._tree(run, stored), stored.head, lambda names: self.contents(run.month, names))
+            tree = msgspec.json.decode(self.content(run.month, stored.tree), type=Tree)
+            return join(tree, stored.head, lambda names: self.contents(run.month, names))
         except (msgspec.MsgspecError, EvidenceError) as error:
             raise self._unreadable(run, error) from None
-
-    def _tree(self, run: Run, stored: Document) -> Tree:
-        return msgspec.json.decode(self.content(run.month, stored.tree), type=Tree)
 
     def _unreadable(self, run: Run, error: Exception) -> StoreError:
         """Return the error for an unchanged content that this version cannot decode."""

@@ -4,7 +4,7 @@ import re
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -169,19 +169,10 @@ class Bucket:
         """Call a function for each item and yield the results in order. Some calls start before their result is
         requested."""
         deadline = time.monotonic() + CALL_TIMEOUT
-        futures: deque[Future[R]] = deque()
-        count = 0
         pool = ThreadPoolExecutor(MAX_PARALLEL)
         try:
-            for item in items:
-                futures.append(pool.submit(function, item))
-                if len(futures) >= 2 * MAX_PARALLEL:
-                    yield futures.popleft().result()
-                    count += 1
-                    self._check_deadline(deadline, count)
-            while futures:
-                yield futures.popleft().result()
-                count += 1
+            for count, result in enumerate(pool.map(function, items, buffersize=2 * MAX_PARALLEL), 1):
+                yield result
                 self._check_deadline(deadline, count)
         finally:
             pool.shutdown(wait=False, cancel_futures=True)
