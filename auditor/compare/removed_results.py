@@ -54,7 +54,8 @@ class RemovedResults(Struct, frozen=True, dict=True):
         """Return the type of change and its reason. The type is None if the change is not relevant."""
         if result.status == "not_applicable" or result.subject == "*":
             return None, ""
-        fact = self.changes and self.changes.remaining_fact(self.old.controls[result.control], result.subject)
+        control = self.old.controls[result.control]
+        fact = self.changes.remaining_fact(control, result.subject) if self.changes else None
         if fact is not None:
             if fact.recent is False:
                 return "out of period", "it was released before the audit period"
@@ -69,7 +70,8 @@ class RemovedResults(Struct, frozen=True, dict=True):
 
     def _sources(self, result: Result) -> list[Source]:
         """Return the sources of a result."""
-        fact = self.changes and self.changes.fact_source(self.old.controls[result.control], result.subject)
+        control = self.old.controls[result.control]
+        fact = self.changes.fact_source(control, result.subject) if self.changes else None
         if fact is not None:
             return [fact]
         gaps = [self.old.gaps[reason.gap].source for reason in result.reasons if reason.gap is not None]

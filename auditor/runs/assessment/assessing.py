@@ -4,7 +4,6 @@ from collections import defaultdict
 from collections.abc import Callable, Container, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import count, zip_longest
-from typing import Any
 
 from msgspec import UNSET, Struct
 from msgspec.structs import replace
@@ -27,7 +26,7 @@ from auditor.model.history import Redefined
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
 from auditor.model.renames import resolve_renames
-from auditor.model.report import AskedControl, Report
+from auditor.model.report import AskedControl
 from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
 from auditor.policy.selection import matches_any
@@ -80,15 +79,10 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     all_runs = store.runs()
     strays = find_stray_runs(all_runs)
     unofficial = [run.number for run in runs if run.number in strays]
-    runs = [run for run in runs if run.number not in strays]
+    runs, all_runs = ([run for run in some if run.number not in strays] for some in (runs, all_runs))
     assessment = replace(_assess_runs(store, runs, options), unofficial=unofficial)
-    names = list(dict.fromkeys(state.service for state in assessment.services))
-    statements = processes.describe(
-        [run for run in all_runs if run.number not in strays],
-        runs,
-        sorted(names),
-        resolve_renames(options.names.renamed),
-    )
+    names = sorted({state.service for state in assessment.services})
+    statements = processes.describe(all_runs, runs, names, resolve_renames(options.names.renamed))
     assessment = replace(assessment, processes=statements)
     if options.register is not None:
         assessment = changes.add_register(assessment, options.register, options.responses)
@@ -96,13 +90,11 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
 
 
 def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
-    entries = load_runs(store, runs)
-    summary = add_access(
-        _summarize_runs(store, entries, options), store, entries, resolve_renames(options.names.renamed)
-    )
+    entries, renamed = load_runs(store, runs), resolve_renames(options.names.renamed)
+    summary = add_access(_summarize_runs(store, entries, options), store, entries, renamed)
     if len(summary.bare) == len(entries):
         return summary  # there are no runs, or only their records are left
-    reader = Reader(store, resolve_renames(options.names.renamed), options.names.controls())
+    reader = Reader(store, renamed, options.names.controls())
     timeline = create_timeline(reader, entries)
     last = load_report(store, timeline.runs[-1].run)
     controls = _load_controls(store, timeline, reader, last)
@@ -149,7 +141,12 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
         thresholds=list(enforcement.thresholds()),
         earlier_runs=enforcement.earlier_runs,
         others=sorted(controls.keys() - relevant.keys()),
-        **_describe_scope(last.report),
+        containers={name: kind for name, kind in last.report.containers.items() if name != ORGANIZATION},
+        repositories=last.report.scope.production.repositories,
+        production=view.production(last.report),
+        questions=questions.list_unsettled(last.report),
+        other_namespaces=view.other_namespaces(last.report),
+        unsupported=view.describe_unsupported(last.report),
     )
 
 
@@ -192,20 +189,6 @@ def _find_period(options: Options, entries: Sequence[RunEntry]) -> Period:
     """Return the period that the bundle states."""
     dates = (options.register.start, options.register.end) if options.register else ()
     return Period.parse(options.period).with_runs([entry.run for entry in entries], dates)
-
-
-def _describe_scope(report: Report) -> dict[str, Any]:
-    """Return the scope of the last run."""
-    return {
-        "containers": {
-            name: container_type for name, container_type in report.containers.items() if name != ORGANIZATION
-        },
-        "repositories": report.scope.production.repositories,
-        "production": view.production(report),
-        "questions": questions.list_unsettled(report),
-        "other_namespaces": view.other_namespaces(report),
-        "unsupported": view.describe_unsupported(report),
-    }
 
 
 def _concerns_only(change: Redefined, controls: Container[str]) -> bool:

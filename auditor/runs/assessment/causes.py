@@ -47,9 +47,8 @@ class StoredCauses:
             for stored in causes:
                 affected = [aliases.get(name, name) for name in stored.controls]
                 cause = replace(stored, results=[], controls=affected, renamed=UNSET)
-                self._rules[index] += (
-                    [replace(cause, upgrade=UNSET)] if cause.weakens or cause.kind in RULE_KINDS else []
-                )
+                if cause.weakens or cause.kind in RULE_KINDS:
+                    self._rules[index].append(replace(cause, upgrade=UNSET))
                 if cause.upgrade == "only":
                     self._upgrades[index] = cause
                 for key in stored.results if cause.kind not in _NO_EXPLANATION or is_upgrade else ():
@@ -123,9 +122,8 @@ class StoredCauses:
 def _raises_fail_on(change: Redefined) -> bool:
     """Return whether fewer severities fail the run after a change of a setting."""
     ranks: dict[str, int] = {severity: rank for rank, severity in enumerate(SEVERITIES)}
-    return (change.what, change.name) == ("setting", "fail_on") and ranks.get(change.after, 0) > ranks.get(
-        change.before, 0
-    )
+    is_higher = ranks.get(change.after, 0) > ranks.get(change.before, 0)
+    return (change.what, change.name) == ("setting", "fail_on") and is_higher
 
 
 def _can_change(change: Redefined, control: AskedControl) -> bool:

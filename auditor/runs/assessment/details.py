@@ -6,10 +6,11 @@ common.
 
 from collections import defaultdict
 from collections.abc import Iterable
-from functools import cached_property
+from functools import cache, cached_property
 from itertools import chain
 
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.model.assessment import DEVIATING, Event
 from auditor.model.control import Key
@@ -17,12 +18,13 @@ from auditor.model.evidence import KINDS, Evidence
 from auditor.model.gap import contains_kind
 from auditor.model.ids import repository_of_branch
 from auditor.model.place import At
-from auditor.model.report import Report, Result, WaiverLine
+from auditor.model.report import AskedControl, Report, Result, WaiverLine
 from auditor.model.run import Run
+from auditor.policy import library
+from auditor.policy.frameworks import cited_frameworks, normalize
 from auditor.policy.texts import change_text, deployment_text
 from auditor.reports.common import same_fix, shared
 from auditor.reports.common.words import one_line
-from auditor.runs.assessment.mapping import with_current_mapping
 from auditor.runs.history.reading import StoredResult
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.store import Store
@@ -82,10 +84,8 @@ class LoadedReport(Struct, dict=True):
         """Return the location of the fact that a result is about."""
         for kind in dict.fromkeys(kind.partition(".")[0] for kind in kinds):
             if kind not in self.locations and kind in KINDS:
-                locations = {name: fact.at for name, fact in getattr(self.evidence, kind).items()}
-                self.locations[kind] = locations | {
-                    name: fact.at for name, fact in getattr(self.evidence.live, kind).items()
-                }
+                sides = (self.evidence, self.evidence.live)
+                self.locations[kind] = {name: fact.at for side in sides for name, fact in getattr(side, kind).items()}
             if at := self.locations.get(kind, {}).get(subject):
                 return at
         return None
@@ -123,13 +123,9 @@ def _detail(run_report: LoadedReport, result: Result) -> Detail:
     reads = report.controls[result.control].reads.get("population", [])
     event = _event(run_report.evidence, result.subject) if result.aspect == "operation" else None
     listed = event is not None or not _is_unlisted(report, result, reads)
-    at = (
-        result.findings[0].at
-        if result.findings
-        else run_report.find_location(reads, result.subject)
-        if listed
-        else None
-    )
+    at = result.findings[0].at if result.findings else None
+    if at is None and listed:
+        at = run_report.find_location(reads, result.subject)
     page = shared.escape_url(result.page) if result.page.startswith(("https://", "http://")) else ""
     return Detail(
         container=result.container,
@@ -188,3 +184,28 @@ def _event(evidence: Evidence, subject: str) -> Event | None:
         if change.number
         else change.entered_with or subject,
     )
+
+
+def with_current_mapping(report: Report) -> Report:
+    """Return the report with the current clauses of the built-in controls. Other controls keep their clauses.
+
+    A run contains the mapping of the version that wrote it, which can lack a framework or name clauses that were corrected
+    since. The mapping never changes a result, so an export can replace it.
+
+    The result does not depend on `auditor.yaml` or on the user's policy folders, so that `auditor verify` gets it too.
+    """
+    controls = {name: replace(control, frameworks=_clauses(name, control)) for name, control in report.controls.items()}
+    cited = cited_frameworks(control.frameworks for control in controls.values())
+    return replace(report, controls=controls, frameworks=cited)
+
+
+def _clauses(name: str, control: AskedControl) -> dict[str, list[str]]:
+    built_in = _built_in_mapping() if control.file.startswith("policies/controls/") else {}
+    return normalize(built_in.get(name, control.frameworks))
+
+
+@cache
+def _built_in_mapping() -> dict[str, dict[str, list[str]]]:
+    """Return the `frameworks` of each built-in control, also by its former IDs."""
+    controls = library.load().controls.values()
+    return {name: control.frameworks for control in controls for name in (control.id, *control.aliases)}

@@ -54,9 +54,7 @@ def summarize(assessment: Assessment) -> str:
     parts = [plural(endings[kind], *names) for kind, names in _ENDINGS.items() if endings[kind]]
     changes = len(entries) - endings.total()
     parts += [f"{changes:,} from the register of changes"] if changes else []
-    return (
-        f"{endings.total() + changes:,} found: {', '.join(parts)}" if parts else "None found in the available evidence"
-    )
+    return f"{len(entries):,} found: {', '.join(parts)}" if parts else "None found in the available evidence"
 
 
 def shortest_hours(deviation: Deviation) -> int | None:
@@ -98,12 +96,9 @@ def format_duration(deviation: Deviation) -> str:
     least = f"at least {_format_hours(shortest)}" if shortest else f"found {runs}"
     if longest is not None:
         return f"{least}, at most {_format_hours(longest)}"
-    unknown = [
-        *(["start unknown"] if deviation.earlier is None else []),
-        *{"corrected": [], "past event": [], "not corrected": ["not ended"]}.get(
-            deviation.correction.kind, ["end unknown"]
-        ),
-    ]
+    unknown = ["start unknown"] if deviation.earlier is None else []
+    if deviation.correction.kind not in {"corrected", "past event"}:
+        unknown.append("not ended" if deviation.correction.kind == "not corrected" else "end unknown")
     return ", ".join([least, *unknown])
 
 

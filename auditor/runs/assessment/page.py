@@ -4,7 +4,7 @@ It begins with one screen. All other sections are folded on a screen, and open i
 """
 
 from collections import Counter
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Mapping, Sequence
 from datetime import date
 from importlib.resources import files
 from typing import Any
@@ -12,7 +12,7 @@ from typing import Any
 from markupsafe import Markup
 from msgspec import Struct
 
-from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Item
+from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Criterion, Item
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
 from auditor.reports.common import readiness, services
@@ -84,15 +84,18 @@ def render(assessment: Assessment) -> str:
     """Return the page. The same assessment always gives the same content."""
     sheets = ["page.css", "readiness.css"] if assessment.readiness else ["page.css"]
     style = "".join(files(__package__).joinpath(name).read_text(encoding="utf-8") for name in sheets)
+    tests = [test for control in assessment.controls.values() for test in control.tests]
+    results = {name: wording.result(control) for name, control in assessment.controls.items()}
     not_tested = _group_by_reason(assessment)
-    untested = {name for name, control in assessment.controls.items() if wording.result(control) == "not tested"}
+    untested = {name for name, result in results.items() if result == "not tested"}
     footer = templates.css_string(
         f"{one_line(assessment.organization)}: evidence relevant to {assessment.title}, {assessment.first} to {assessment.last}"
     )
     deviations = findings.list_cases(assessment)
     observations, upkeep = findings.list_cases(assessment, "observations"), findings.list_cases(assessment, "upkeep")
     by_criterion: dict[str, list[findings.Finding]] = {name: [] for name in assessment.criteria}
-    for finding in (finding for case in deviations for finding in case.findings):
+    deviating = [finding for case in deviations for finding in case.findings]
+    for finding in deviating:
         for name in findings.list_criteria(assessment, finding):
             by_criterion.setdefault(name, []).append(finding)
     text: str = (
@@ -111,12 +114,10 @@ def render(assessment: Assessment) -> str:
                 name: _count_results(assessment, criterion.controls, by_criterion[name])
                 for name, criterion in assessment.criteria.items()
             },
-            total=_count_results(
-                assessment, assessment.controls, [finding for case in deviations for finding in case.findings]
-            ),
+            total=_count_results(assessment, assessment.controls, deviating),
             numbers={name: sorted({each.entry.number for each in found}) for name, found in by_criterion.items()},
-            criteria=[_summarize_criterion(assessment, name) for name in assessment.criteria],
-            results={name: wording.result(control) for name, control in assessment.controls.items()},
+            criteria=[_summarize_criterion(name, each, results) for name, each in assessment.criteria.items()],
+            results=results,
             causes=_causes(assessment),
             deviations=deviations,
             observations=observations,
@@ -129,23 +130,9 @@ def render(assessment: Assessment) -> str:
                 name: reason for reason, controls in reversed(not_tested) for name, _ in controls if name in untested
             },
             containers=list(assessment.containers),
-            live=any(
-                test.aspect == "implementation" and test.asked
-                for control in assessment.controls.values()
-                for test in control.tests
-            ),
-            register_sample=any(
-                test.register_sample for control in assessment.controls.values() for test in control.tests
-            ),
-            sample=next(
-                (
-                    test.sample
-                    for control in assessment.controls.values()
-                    for test in control.tests
-                    if test.sample and not test.register_sample
-                ),
-                None,
-            ),
+            live=any(test.aspect == "implementation" and test.asked for test in tests),
+            register_sample=any(test.register_sample for test in tests),
+            sample=next((test.sample for test in tests if test.sample and not test.register_sample), None),
         )
     )
     return text
@@ -226,15 +213,12 @@ def _count_results(
     return {name: counts[name] for name in _result_columns(assessment) if name != "waived"}
 
 
-def _summarize_criterion(assessment: Assessment, name: str) -> CriterionSummary:
-    criterion = assessment.criteria[name]
+def _summarize_criterion(name: str, criterion: Criterion, results: Mapping[str, str]) -> CriterionSummary:
+    """Group the controls of a criterion. `results`: control -> its result."""
     by_result: dict[str, list[str]] = {"nothing in scope": [], "not tested": [], "": []}
     for control in criterion.controls:
-        result = wording.result(assessment.controls[control])
-        by_result[result if result in by_result else ""].append(control)
-    evaluated = sorted(
-        by_result[""], key=lambda control_id: wording.RESULTS.index(wording.result(assessment.controls[control_id]))
-    )
+        by_result.get(results[control], by_result[""]).append(control)
+    evaluated = sorted(by_result[""], key=lambda control: wording.RESULTS.index(results[control]))
     return CriterionSummary(name, criterion.text, evaluated, by_result["nothing in scope"], by_result["not tested"])
 
 
@@ -274,16 +258,11 @@ def _group_by_reason(assessment: Assessment) -> list[tuple[str, list[tuple[str, 
     """Return the reasons for missing evaluations, each with its controls and aspects. Start with the most frequent
     reason."""
     groups: dict[str, dict[str, list[Aspect]]] = {}
-    for name, aspect, reason in _unevaluated_aspects(assessment):
-        groups.setdefault(reason, {}).setdefault(name, []).append(aspect)
+    for name, control in assessment.controls.items():
+        for test in control.tests:
+            if test.why_not:
+                groups.setdefault(wording.explain_not_evaluated(test), {}).setdefault(name, []).append(test.aspect)
     return sorted(
         ((reason, list(controls.items())) for reason, controls in groups.items()),
         key=lambda entry: (-len(entry[1]), entry[0]),
     )
-
-
-def _unevaluated_aspects(assessment: Assessment) -> Iterator[tuple[str, Aspect, str]]:
-    for name, control in assessment.controls.items():
-        for test in control.tests:
-            if test.why_not:
-                yield name, test.aspect, wording.explain_not_evaluated(test)

@@ -45,11 +45,11 @@ def find_spans(changes: Sequence[ResultChange], runs: int) -> list[Span]:
     for change, next_change in zip(changes, [*changes[1:], None], strict=True):
         end = next_change.run if next_change is not None else runs
         status = change.result.status if change.result is not None else None
+        answers = [change.result] if change.result is not None else []
         if spans and (spans[-1].status, spans[-1].waiver) == (status, change.waiver):
             spans[-1].end, spans[-1].last_change = end, change.run
-            spans[-1].answers += [change.result] if change.result is not None else []
-        elif spans or change.result is not None:
-            answers = [change.result] if change.result is not None else []
+            spans[-1].answers += answers
+        elif spans or answers:
             spans.append(Span(change.run, end, answers, change.waiver, change.run))
     for span in spans:
         span.detail_run = span.last if span.end == runs else pick_common_run(span.last_change, span.end)

@@ -11,7 +11,7 @@ from auditor.policy.frameworks import edition, normalize
 from auditor.reports import oscal, sarif
 from auditor.reports.html import tables
 from auditor.runs.assessment import assessing
-from auditor.runs.assessment.mapping import with_current_mapping
+from auditor.runs.assessment.details import with_current_mapping
 from auditor.runs.store import Store
 from tests import auditing
 from tests.reports import minimal
