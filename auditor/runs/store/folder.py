@@ -8,12 +8,11 @@ from pathlib import Path
 
 from auditor.errors import StoreError, StoreFullError
 from auditor.readers.atomic_files import TEMPORARY_PREFIX, write_atomically
-from auditor.runs.store.objects import Objects
 
 _NO_LINKS = frozenset({errno.EPERM, errno.ENOTSUP, errno.EOPNOTSUPP, errno.ENOSYS, errno.EMLINK, errno.EINVAL})
 
 
-class Folder(Objects):
+class Folder:
     """Objects as files. Other users cannot read them, because evidence is confidential."""
 
     def __init__(self, location: str) -> None:
@@ -33,6 +32,10 @@ class Folder(Objects):
             return None
         except OSError as error:
             raise self._store_error(error) from None
+
+    def read_all(self, paths: Iterable[str]) -> Iterator[bytes | None]:
+        """See Objects."""
+        return map(self.read, paths)
 
     def create(self, path: str, data: bytes) -> bool:
         """See Objects. The file is complete before a hard link gives it its name, and a link never replaces a file."""

@@ -138,4 +138,6 @@ def test_a_changed_template_of_an_unrendered_chart_is_always_unevaluated(tmp_pat
     sources = {"s": SimpleNamespace(uri=f"{folder}/Chart.yaml")}
     audit = SimpleNamespace(gaps=gaps, chart={"c": chart}, sources=sources, results=[], delivery={})
     audit.only, audit.controls, audit.questions = [], {}, []
-    assert unknown_files.find(audit, audit, audit, SimpleNamespace(old=old, new=new), Path()).paths == {template: 0}
+    assert unknown_files.find(
+        audit, audit, audit, SimpleNamespace(old=old, new=new, changed={template}), Path()
+    ).paths == {template: 0}
