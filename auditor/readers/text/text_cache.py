@@ -4,6 +4,7 @@ Use the decorators at the top level of a module. Their functions share one limit
 which are only needed during one audit, see `memo`.
 """
 
+import functools
 import sys
 from collections.abc import Callable, Hashable
 from operator import itemgetter
@@ -27,18 +28,46 @@ def create_cache(limit: int) -> SizedCache:
     return LRUCache(limit, getsizeof=itemgetter(1))
 
 
-shared = create_cache(MAX_BYTES)
-_lock = Lock()
+class SharedLimit:
+    """Empties all of its caches when they are full together. A hit in `functools.cache` is much cheaper than one in a
+    cache that keeps an order of use, and few audits reach the limit."""
+
+    def __init__(self, limit: int) -> None:
+        self.limit, self.size = limit, 0
+        self._clearers: list[Callable[[], None]] = []
+
+    def cache[T](self, function: Callable[..., T]) -> Callable[..., T]:
+        """Cache a function, which must call `reserve` for each result."""
+        cached_function = functools.cache(function)
+        self._clearers.append(cached_function.cache_clear)
+        return cached_function
+
+    def reserve(self, size: int) -> None:
+        """Make room for a result of `size` bytes."""
+        if self.size + size > self.limit:
+            self.clear()
+        self.size += size
+
+    def clear(self) -> None:
+        """Remove all results."""
+        self.size = 0
+        for clear_one in self._clearers:
+            clear_one()
+
+
+shared = SharedLimit(MAX_BYTES)
 
 
 def cache_by_text[T](function: Callable[[str], T], character_bytes: int = _PLAIN_BYTES) -> Callable[[str], T]:
     """Cache a function of one text. Do not modify its results."""
 
-    @cached(shared, key=lambda text: (function, text), lock=_lock)
-    def compute(text: str) -> tuple[T, int]:
-        return function(text), min(_ENTRY_BYTES + character_bytes * len(text), MAX_BYTES)
+    @shared.cache
+    def compute(text: str) -> T:
+        result = function(text)
+        shared.reserve(_ENTRY_BYTES + character_bytes * len(text))
+        return result
 
-    return lambda text: compute(str(text))[0]  # the attributes of a subclass must not reach other callers
+    return lambda text: compute(str(text))  # the attributes of a subclass must not reach other callers
 
 
 def cache_syntax_trees[T](parse: Callable[[str], T]) -> Callable[[str], T]:
@@ -49,12 +78,12 @@ def cache_syntax_trees[T](parse: Callable[[str], T]) -> Callable[[str], T]:
 def cache_by_arguments[Function: Callable[..., object]](function: Function) -> Function:
     """Like `cache_by_text`, for several arguments. `_measure` must cover the arguments and the result."""
 
-    @cached(shared, key=lambda *arguments, **named: (function, arguments, *named.items()), lock=_lock)
-    def compute(*arguments: Any, **named: Any) -> tuple[object, int]:
+    def compute(*arguments: Any, **named: Any) -> object:
         result = function(*arguments, **named)
-        return result, min(_ENTRY_BYTES + _measure((*arguments, *named.values(), result)), MAX_BYTES)
+        shared.reserve(_ENTRY_BYTES + _measure((*arguments, *named.values(), result)))
+        return result
 
-    return cast("Function", lambda *arguments, **named: compute(*arguments, **named)[0])
+    return cast("Function", shared.cache(compute))
 
 
 def cache_separately[K, T](function: Callable[[K], T], *, mebibytes: int = 2) -> Callable[[K], T]:

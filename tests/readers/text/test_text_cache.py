@@ -14,8 +14,7 @@ from auditor.readers.text.text_cache import cache_by_arguments, cache_by_text
 
 
 def test_all_functions_share_the_limit(monkeypatch):
-    monkeypatch.setattr(text_cache, "MAX_BYTES", 100_000)
-    monkeypatch.setattr(text_cache, "shared", text_cache.create_cache(100_000))
+    monkeypatch.setattr(text_cache, "shared", text_cache.SharedLimit(100_000))
     calls = []
     one = cache_by_text(calls.append)
     several = cache_by_arguments(lambda text, texts: calls.append(text))
@@ -41,7 +40,7 @@ def test_the_counted_size_is_near_the_kept_memory(function):
         kept = tracemalloc.get_traced_memory()[0]
     finally:
         tracemalloc.stop()
-    assert 0 < kept < 2 * text_cache.shared.currsize
+    assert 0 < kept < 2 * text_cache.shared.size
 
 
 def test_a_result_does_not_contain_the_line_of_an_earlier_argument():
