@@ -36,11 +36,17 @@ def _list_steps(setup: Setup, outside: str) -> Iterator[Step]:
     yield "Merge the new files, and start the first audit:", f"gh workflow run {Path(github_workflow.PATH).name}"
     is_artifact = setup.cloud == "folder"
     store = f" --store {outside}/runs" * is_artifact
+    key = f"{outside}/key"
+    create_key = (
+        f"openssl genpkey -algorithm ed25519 -out {key}.pem",
+        f"openssl pkey -in {key}.pem -pubout -out {key}.pub",
+    )
+    # openssl replaces a file without asking, and earlier bundles need their key.
+    has_key = Path(f"{key}.pem").exists() or Path(f"{key}.pub").exists()
     yield (
         "When it has finished, export and verify the evidence:",
         *[f"gh run download --name audit-runs --dir {outside}/runs"] * is_artifact,
-        f"openssl genpkey -algorithm ed25519 -out {outside}/key.pem",
-        f"openssl pkey -in {outside}/key.pem -pubout -out {outside}/key.pub",
-        f"auditor export{store} --framework soc2 --sign-key {outside}/key.pem -o {outside}/evidence.zip",
-        f"auditor verify {outside}/evidence.zip --key {outside}/key.pub",
+        *(() if has_key else create_key),
+        f"auditor export{store} --framework soc2 --sign-key {key}.pem -o {outside}/evidence.zip",
+        f"auditor verify {outside}/evidence.zip --key {key}.pub",
     )

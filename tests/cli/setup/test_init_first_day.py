@@ -56,6 +56,16 @@ def test_key_and_evidence_are_written_outside_of_the_repository(auditor, monkeyp
     assert "-out ../../key.pem" in auditor("init", "--offline", "--github-workflow").err
 
 
+def test_the_next_steps_do_not_replace_a_signing_key(auditor, monkeypatch, tmp_path):
+    clone = shutil.copytree(auditing.FIXTURES / "tutorial", tmp_path / "clone")
+    git(clone, "init", "-q", "-b", "main")
+    git(clone, "remote", "add", "origin", "https://github.com/acme/Shop.git")
+    (tmp_path / "key.pem").touch()
+    monkeypatch.chdir(clone)
+    printed = auditor("init", "--offline", "--github-workflow").err
+    assert ("openssl" in printed, "--sign-key ../key.pem" in printed) == (False, True)
+
+
 def test_check_installs_the_wheel_of_the_nightly_audit(auditor):
     wheel = "auditor-1.0-py3-none-any.whl"
     zipfile.ZipFile(wheel, "w").close()
