@@ -172,14 +172,19 @@ def find_stray_runs(runs: Sequence[Run]) -> set[int]:
     """Return the numbers of the runs that can show files that were never merged, in a store with official runs.
 
     Before its first official run, a store can have been that of a cron job without a name. Such runs count, unless they
-    had uncommitted files.
+    had uncommitted files, or audited another branch than the official runs.
     """
-    official = {run.number for run in select_official(runs)}
+    official = select_official(runs)
     if not official:
         return set()
-    first = min(official)
-    doubtful = (run for run in runs if run.number > first or (run.provenance and run.provenance.uncommitted))
-    return {run.number for run in doubtful} - official
+    branches = {_read_branch(run) for run in official} - {""}
+
+    def is_doubtful(run: Run) -> bool:
+        has_other_branch = bool(branches) and _read_branch(run) not in {"", *branches}
+        is_edited = run.provenance is not None and bool(run.provenance.uncommitted)
+        return run.number > official[0].number or has_other_branch or is_edited
+
+    return {run.number for run in runs if is_doubtful(run)} - {run.number for run in official}
 
 
 def _read_branch(run: Run) -> str:

@@ -195,8 +195,9 @@ BY_HAND, EDITED = Provenance(system="GitHub Actions", person="ada"), Provenance(
         ([(BY_HAND, "main"), (BY_HAND, "fix")], [1], {2}),
         ([(UNNAMED, "main"), (EDITED, "main"), (NAMED, "main"), (UNNAMED, "main")], [3], {2, 4}),
         ([(UNNAMED, "main"), (EDITED, "main")], [], set()),
+        ([(UNNAMED, "main"), (UNNAMED, "fix"), (NAMED, "main")], [3], {2}),
     ],
-    ids=["other branches", "first day", "cron that gets a name", "personal store"],
+    ids=["other branches", "first day", "cron that gets a name", "personal store", "early run of a branch"],
 )
 def test_runs_of_earlier_releases_are_official_by_their_job_branch_and_files(writers, official, strays):
     runs = create_runs(*writers)
