@@ -81,7 +81,9 @@ def test_a_stored_confirmation_is_in_force_after_the_upgrade(
 
 def test_the_upgrade_lists_a_confirmation_of_an_unknown_person(cases: Path, tmp_path: Path) -> None:
     case = shutil.copytree(cases / "1.3.0/bypass", tmp_path / "case")
-    assert "from a leaver or an unknown person" in confirmations.upgrade_case(case).open[0]
+    heading, first, *_ = confirmations.upgrade_case(case).open
+    assert "a leaver or an unknown person" in heading
+    assert "names an unknown person, for 1 exception" in first
 
 
 def edit_sources(case: Path, old: str, new: str) -> None:

@@ -18,6 +18,7 @@ from auditor.api.runtime import Runtime
 from auditor.api.store import lookup
 from auditor.api.upgrade.confirmations import Conversions
 from auditor.api.upgrade.entries import Outcome, upgrade_entries
+from auditor.api.upgrade.people import describe_former_people
 from auditor.config.shared_edits import rename_confirmations
 from auditor.errors import StoreError
 from auditor.evidence.redaction import without_secrets
@@ -51,7 +52,8 @@ def upgrade(folder: Path | None, runtime: Runtime, *, report: Path | None, store
         converted = without_secrets(project.configuration.resolved).confirmations
         evidence = replace(evidence, configuration=replace(evidence.configuration, confirmations=converted))
     entries = upgrade_entries(folder, runtime, probe=probe, project=project, evidence=evidence)
-    return Outcome([*confirmations.changed, *entries.changed], [*confirmations.open, *entries.open])
+    rest = [*describe_former_people(evidence), *confirmations.open, *entries.open]
+    return Outcome([*confirmations.changed, *entries.changed], rest)
 
 
 def _read_last_runs(project: Project, store_option: str | None, runtime: Runtime) -> _Reports:

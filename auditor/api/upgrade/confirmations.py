@@ -9,12 +9,10 @@ A question that only the token of the scheduled job has comes from the job's las
 """
 
 from collections.abc import Callable, Sequence
-from typing import get_args
 
 from auditor.analysis.questions.identities import select_id
 from auditor.model.question import Question
 from auditor.model.report import ConfirmationLine, Report
-from auditor.policy.current_people import PeopleFault
 from auditor.policy.upgrade.questions import CurrentQuestions, OutlinedQuestions, Questions
 from auditor.reports.common.words import one_line
 from auditor.words import plural
@@ -22,9 +20,6 @@ from auditor.words import plural
 _ENDED = frozenset({"lapsed", "matches nothing", "contradicted"})
 _CONFIRM = "Run `auditor explain` with the ID to see the question. Then run `auditor confirm`, or remove the entry."
 _WITH_REPORT = "If you have a JSON report from before the upgrade, run this command again with --report."
-_CORRECT_NAMES = (
-    "Write the logins of two current people, or add the names to `scope.people`. Then run this command again."
-)
 _AS_THE_JOB = "Run this command again with the token and the options of the scheduled audit, or after its next run."
 
 
@@ -97,11 +92,9 @@ class Conversions:
     def describe_rest(self) -> list[str]:
         """Return the confirmations that need a person, with the next step."""
         step = _CONFIRM if self._earlier else f"{_CONFIRM} {_WITH_REPORT}"
-        unnamed = [line for line in self._lines if line.state in get_args(PeopleFault.__value__)]
         return [
             *_list_lines(self._ended, "for a question that has changed or no longer exists", step),
             *_list_lines(self._unread, "for a question that this audit does not have", _AS_THE_JOB),
-            *_list_lines(unnamed, "from a leaver or an unknown person", _CORRECT_NAMES),
         ]
 
 

@@ -55,6 +55,7 @@ def test_the_waiver_of_a_leaver_ends_until_others_renew_it(team):
     assert team.run("owner", "waive", "1", *sign("bo"))[0] == 0
     set_scope(team, "leavers: {bo: 2026-11-01}")
     assert list_states(team, "waivers") == {LEAVER}
+    assert "`bo` names a leaver, for " in team.run("owner", "upgrade")[1]
 
     code, output = team.run("owner", "waive", "--renew", *sign("bo"))
     assert (code, "--approved-by: `bo` has left" in output) == (2, True), output
