@@ -3,13 +3,13 @@
 import json
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import Any
 
 from auditor.errors import AuditorError, EngineError
 from auditor.model.control import Control
 from auditor.policy.engine import Engine, NoValue, Policies, QueryFailure, QueryValue, open_engine
 from auditor.policy.engine.embedded import open_embedded
 from auditor.policy.lint.tree import Module, parse
+from auditor.policy.parameters import resolve
 
 TIMEOUT = 30.0
 _SUFFIX = "_test.rego"
@@ -78,13 +78,7 @@ def _rule_lines(module: Module) -> list[int]:
 
 def data_for(controls: Mapping[str, Control]) -> bytes:
     """Return the data document for tests, with the default value of each parameter."""
-    return json.dumps(
-        {"parameters": {identity: _defaults(control) for identity, control in sorted(controls.items())}}
-    ).encode()
-
-
-def _defaults(control: Control) -> dict[str, Any]:
-    return {name: parameter.default for name, parameter in control.parameters.items()}
+    return json.dumps({"parameters": resolve(controls, {})}, sort_keys=True).encode()
 
 
 def _outcome(policies: Policies, test: _Test, timeout: float) -> TestOutcome:
