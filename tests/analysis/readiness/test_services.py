@@ -5,6 +5,7 @@ import shutil
 import pytest
 from msgspec.structs import replace
 
+from auditor import api
 from auditor.cli import run
 from auditor.compare.marks import find_mark_changes
 from auditor.reports.common import readiness, view
@@ -272,13 +273,7 @@ def test_a_repository_that_hides_the_name_of_its_image_keeps_its_service(tmp_pat
     assert service_signs(audit(tmp_path))["my-org/api"] == "?✓✓✓?"
 
 
-@pytest.mark.parametrize(("image", "expected"), [("$IMAGE@$DIGEST", "??✓??"), ("$IMAGE:v1", "?✕✓??")])
-def test_a_deployment_to_an_unknown_target_removes_the_passes_also_beside_a_finding(tmp_path, image, expected):
-    team = Team(tmp_path)
-    team.edit("my-org/shop/.github/workflows/release.yml", "app=$IMAGE@$DIGEST", f"app={image}")
-    team.write(
-        "my-org/shop/.github/workflows/tools.yml",
-        """\
+UNKNOWN_TARGET = """\
 on: workflow_dispatch
 jobs:
   push:
@@ -286,7 +281,24 @@ jobs:
     env: {KUBECONFIG: "${{ secrets.OTHER_KUBECONFIG }}"}
     steps:
       - run: kubectl set image deployment/shop app=ghcr.io/my-org/shop:latest
-""",
-    )
+"""
+
+
+@pytest.mark.parametrize(("image", "expected"), [("$IMAGE@$DIGEST", "??✓??"), ("$IMAGE:v1", "?✕✓??")])
+def test_a_deployment_to_an_unknown_target_removes_the_passes_also_beside_a_finding(tmp_path, image, expected):
+    team = Team(tmp_path)
+    team.edit("my-org/shop/.github/workflows/release.yml", "app=$IMAGE@$DIGEST", f"app={image}")
+    team.write("my-org/shop/.github/workflows/tools.yml", UNKNOWN_TARGET)
 
     assert service_signs(audit(tmp_path)) == {"my-org/shop": expected}
+
+
+def test_a_confirmation_of_an_unknown_target_restores_the_passes_of_the_other_prerequisites(tmp_path):
+    Team(tmp_path).write("my-org/shop/.github/workflows/tools.yml", UNKNOWN_TARGET)
+    [question] = [each for each in audit(tmp_path).questions if each.state == "open" and "#tools.yml/push" in each.id]
+    terms = {"reason": "It deploys to a test cluster.", "requested_by": "ada", "approved_by": "bo"}
+
+    runtime = api.Runtime(offline=True, as_of=auditing.AS_OF)
+    api.confirm([question.id], runtime, folder=tmp_path, accept=lambda _: True, **terms)
+
+    assert service_signs(audit(tmp_path)) == {"my-org/shop": "✓!✓✓✓"}
