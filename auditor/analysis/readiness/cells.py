@@ -62,6 +62,8 @@ class Cells:
         """Index of each result that did not pass -> the mark that it gives a cell without other shortfalls."""
         self._safeguards: set[int] = set()
         """The results in `not_passed` that leave the protection in place."""
+        self._accepted_defects: set[int] = set()
+        """The results in `not_passed` that would give a ✕ without their waiver or their entry in the baseline."""
         for index, result in enumerate(report.results):
             control = report.controls[result.control]
             if control.prerequisite is None or result.status == "not_applicable":
@@ -70,6 +72,9 @@ class Cells:
                 self._essential[part].setdefault(result.subject, []).append(index)
             if result.status != "pass":
                 self.not_passed[index] = self._limit(result)
+                if self.not_passed[index] == "fail" and self.is_accepted(result):
+                    self.not_passed[index] = "partial"
+                    self._accepted_defects.add(index)
                 if is_safeguard(report, result) or is_minor_doubt(result):
                     self._safeguards.add(index)
             elif control.replaces:
@@ -106,6 +111,7 @@ class Cells:
         return result.control in _ADMISSION_LIMITS and result.subject in self._attesting
 
     def _limit(self, result: Result) -> Mark:
+        """Return the best mark that a result allows, without regard to waivers and the baseline."""
         control = self._report.controls[result.control]
         severities = (self._report.controls[name].severity for name in (result.control, *(control.replaces or ())))
         severity = max(severities, key=SEVERITIES.index)
@@ -114,7 +120,7 @@ class Cells:
             return "pass"
         if result.status in ("unknown", "error") or result.confirmed_by or result.doubt:
             return "pass" if not (is_severe or control.essential) else "partial" if result.confirmed_by else "unknown"
-        if is_severe and result.enforced and not self.is_accepted(result):
+        if is_severe and result.enforced:
             return "partial" if is_safeguard(self._report, result) else "fail"
         return "pass" if severity == "low" and not control.essential else "partial"
 
@@ -233,14 +239,18 @@ class Cells:
 
     def _weigh(self, index: int) -> int:
         """Return the position in `MARKS` from which a result decides. An unknown safeguard can only turn out to be
-        missing, so it decides after everything that gives `partial`."""
+        missing, so it decides after everything that gives `partial`. An accepted defect is certain, so it decides before
+        missing evidence."""
+        if index in self._accepted_defects:
+            return MARKS.index("fail")
         is_open = index in self._safeguards and self.not_passed[index] == "unknown"
         return MARKS.index("not_evaluated" if is_open else self.not_passed[index])
 
     def _rank(self, index: int) -> tuple[int, bool, int, bool, int]:
         control = self._report.controls[self._report.results[index].control]
         severity = SEVERITIES.index(control.severity)
-        return self._weigh(index), index in self._safeguards, -severity, not control.essential, index
+        is_lesser = index in self._safeguards or index in self._accepted_defects
+        return self._weigh(index), is_lesser, -severity, not control.essential, index
 
 
 def _find_proof(result: Result) -> Proof:

@@ -32,7 +32,7 @@ class Certainty:
 
     def __init__(self, evidence: Evidence, report: Report, cells: Cells) -> None:
         self._evidence, self._results, self._postponed = evidence, report.results, cells.list_postponed()
-        self._accepted = {index for index in cells.not_passed if cells.is_accepted(report.results[index])}
+        self._confirmed = {index for index in cells.not_passed if report.results[index].confirmed_by}
         self._jobs = group_by(evidence.job, repository_of)
         self._unread = {repository_of(gap.path) for gap in evidence.gaps if gap.kind in ("job", "pipeline")}
         has_rollouts = evidence.rollout or evidence.live.rollout
@@ -61,7 +61,7 @@ class Certainty:
             reason = f"{cell.reason} {_UNPROVEN}"
             return ReadinessCell(mark="unknown", reason=reason, next_step=step, parts=cell.parts, results=cell.results)
         is_open = cell.mark == "unknown" and "excluded" not in cell.parts.values() and family not in self._postponed
-        if is_open and self._accepted.isdisjoint(cell.results) and (reason := self._explain_absence(family, service)):
+        if is_open and self._confirmed.isdisjoint(cell.results) and (reason := self._explain_absence(family, service)):
             return replace(cell, mark="fail", reason=reason, next_step=_FIXES[family])
         return cell
 

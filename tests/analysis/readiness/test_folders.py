@@ -4,12 +4,14 @@ import os
 import shutil
 
 import pytest
+from msgspec.structs import replace
 
 from auditor.analysis.readiness.reasons import list_entries
+from auditor.policy.baseline import record_findings
 from tests.analysis.readiness.companies import LAYOUTS, write_company
 from tests.analysis.readiness.folders import DEPLOYMENT, MIGRATION, build, write_shop
 from tests.analysis.readiness.teams import service_signs
-from tests.auditing import audit
+from tests.auditing import audit, collect, judge
 
 API, WEB = "services/api/Dockerfile", "services/web/Dockerfile"
 HOOK = """\
@@ -280,3 +282,14 @@ def test_the_finding_of_one_leg_of_a_matrix_marks_only_its_service(tmp_path, sig
         path.unlink()
 
     assert [name[-1] for name, marks in service_signs(audit(tmp_path)).items() if marks[0] != "✕"] == signed
+
+
+def test_the_baseline_turns_no_failure_into_a_question(tmp_path):
+    files = {API: "", WORKFLOW: build("api"), **manifests("api")}
+    evidence = collect(write_shop(tmp_path, files))
+    report = judge(evidence)
+    assert service_signs(report) == {"acme/shop": "✕✕–✕✕"}
+
+    accepted = judge(replace(evidence, known=[*record_findings(report).values()]))
+
+    assert "?" not in service_signs(accepted)["acme/shop"]

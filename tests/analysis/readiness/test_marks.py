@@ -262,3 +262,32 @@ def test_a_pod_that_kubectl_runs_is_subject_to_admission_control(tmp_path):
     team.edit(WORKFLOW, "goose -dir migrations up", 'kubectl run once -n prod --rm -i --image "$IMAGE@$DIGEST"')
     marks = find_row(audit(tmp_path)).prerequisites
     assert (marks["signatures"].mark, marks["attestations"].mark) == ("pass", "pass")
+
+
+def record_baseline(evidence, control):
+    """Return the evidence with the findings of one control in the baseline."""
+    entries = [each for each in record_findings(judge(evidence)).values() if each.control == control]
+    assert entries
+    return replace(evidence, known=entries)
+
+
+def test_an_existing_finding_decides_the_mark_although_other_evidence_is_missing(team):
+    team.edit(WORKFLOW, "cosign sign", "echo")
+    team.edit("auditor.yaml", KUBERNETES, "")
+    evidence = collect(team.folder)
+    assert signs(judge(evidence))[SHOP][0] == "✕"
+
+    cell = find_row(judge(record_baseline(evidence, "signatures.release_signs_digest"))).prerequisites["signatures"]
+
+    assert (cell.mark, cell.parts) == ("partial", {"image_signed": "accepted", "signature_verified": "unread"})
+    assert cell.reason.endswith("This finding is in the baseline.")
+
+
+def test_an_existing_finding_hides_no_new_one(team):
+    team.write(
+        MANIFEST.replace("shop.yaml", "other.yaml"), WORKLOAD.format(kind="Deployment", image="ghcr.io/my-org/shop:1")
+    )
+    team.edit(WORKFLOW, "app=$IMAGE@$DIGEST", "app=$IMAGE:v1")
+    evidence = record_baseline(collect(team.folder), "digests.deploy_by_digest")
+
+    assert signs(judge(evidence))[SHOP][1] == "✕"
