@@ -6,7 +6,6 @@ from itertools import filterfalse, product
 
 from auditor.analysis.readiness.attribution import unite
 from auditor.analysis.readiness.footprint import Footprint, name_image
-from auditor.analysis.readiness.inventory import Inventory
 from auditor.analysis.readiness.rendered_objects import find_rendered
 from auditor.analysis.readiness.services import Services
 from auditor.model.control import PARTS, Control
@@ -18,29 +17,42 @@ from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import AskedControl, Finding, Result
 
 _DIGESTS, _MIGRATIONS, _ROLLOUTS = PARTS["deployed_by_digest"], PARTS["forward_only"], PARTS["rollout_steps"]
-_OF_RELEASES = frozenset({PARTS["image_signed"], PARTS["sbom_attested"]})
-"""Prerequisites whose results for a release pipeline belong to everyone who runs its image."""
 
 
-class Owners:
+class ServiceOwners:
     """The rows of each resource. A result belongs to the rows of the innermost known resource that contains it, so an
-    unread part of a cluster affects all services there, but a known workload affects only its own."""
+    unread part of a cluster affects all services there, but a known workload affects only its own. A result of a
+    repository belongs to the services whose image, workload or deployment it concerns, or else to all its services."""
 
-    def __init__(
-        self,
-        inventory: Inventory,
-        evidence: Evidence,
-        controls: Mapping[str, AskedControl | Control],
-        footprints: Mapping[str, Footprint],
-    ) -> None:
-        self._inventory, self._controls, self._footprints = inventory, controls, footprints
+    def __init__(self, services: Services, evidence: Evidence, controls: Mapping[str, AskedControl | Control]) -> None:
+        self._services, self._evidence, self._controls = services, evidence, controls
+        self._inventory, self._footprints = services.inventory, services.footprints
         self._rows: dict[str, set[str]] = defaultdict(set)
-        self._consumers: dict[str, set[str]] = defaultdict(set)
-        """Job or pipeline -> the rows that run its image."""
         self._through: dict[str, set[str]] = defaultdict(set)
         """Policy, rule or exemption -> the coverages or the cluster whose rows it belongs to."""
+        self._third_party_rollouts: dict[str, str] = {}
+        """Rollout or Canary in a manifest, whose workload has no first-party image -> its repository."""
+        for workload in services.inventory.workloads:
+            if workload.repository and not (workload.images or workload.chart):
+                self._third_party_rollouts |= dict.fromkeys(workload.rollouts, workload.repository)
+        self._known = {resource_id(name): set[str]() for name in evidence.chart}
+        """Resource in a repository -> its rows. A chart without any may contain a further service."""
+        folders = services.inventory.migration_folders.values()
+        self._migration_folders = {folder.rstrip("/") for own in folders for folder in own}
+        self._add_cluster_resources()
+        self._add_repository_resources()
+        self._add_deliveries()
+        self._add_fetched()
+        self._add_unaccounted()
+        self._unlisted = dict(self._list_unlisted_namespaces())
+        self._unseen = self._find_unseen_services()
+        deployments = (each for found in services.inventory.footprints.values() for each in found.deployments)
+        self._deployments = group_by(deployments, lambda each: (each.job, each.at))
+
+    def _add_cluster_resources(self) -> None:
+        evidence = self._evidence
         clusters = [name for name, kind in evidence.containers.items() if kind == "cluster"]
-        for footprint in footprints.values():
+        for footprint in self._footprints.values():
             self._add_footprint(footprint)
             for cluster, image in product(clusters, {*footprint.images, *footprint.builders}):
                 self._rows[updated_image_id(cluster, image)].add(footprint.name)
@@ -49,13 +61,39 @@ class Owners:
             if gap.path.startswith(updated):  # a doubt about one image concerns no other service
                 self._rows.setdefault(parent_of(gap.path), set())
         self._add_rendered(evidence)
-        for coverage, rules in inventory.namespaces.rules.items():
+        for coverage, rules in self._inventory.namespaces.rules.items():
             self._rows.setdefault(coverage, set())
             for rule in rules:
                 for identity in (rule, parent_of(rule)):
                     self._through[resource_id(identity)].add(coverage)
         for facts in (evidence, evidence.live):
             self._add_facts(facts)
+
+    def _add_repository_resources(self) -> None:
+        services, evidence = self._services, self._evidence
+        for name, footprint in services.footprints.items():
+            for workload in (each for each in (*footprint.workloads, *footprint.other_workloads) if each.chart):
+                for resource in (workload.chart, workload.id, *workload.rollouts):
+                    self._known.setdefault(resource, set()).add(name)
+            for chart in footprint.charts:
+                self._known.setdefault(chart, set()).add(name)
+        for resource, names in services.of_resource.items():
+            self._known.setdefault(resource_id(resource), set()).update(
+                names or self._list_rows(container_of(resource, services.inventory.footprints))
+            )
+        for identity, migration in evidence.migration.items():
+            if owners := services.of_resource.get(migration.folder.rstrip("/")):
+                self._known[identity] = owners
+
+    def _add_deliveries(self) -> None:
+        services, evidence = self._services, self._evidence
+        for identity, delivery in evidence.delivery.items():  # its unread objects may be those of a further service
+            self._rows[identity] = {services.inventory.locate(delivery.at)} - {""}
+        synced = ((identity, fact.workloads) for identity, fact in evidence.live.delivery_sync.items())
+        compared = ((identity, fact.workloads) for identity, fact in evidence.live.applied.items())
+        for identity, workloads in (*synced, *compared):
+            if workloads:
+                self._through[identity].update(workloads)
 
     def _add_footprint(self, footprint: Footprint) -> None:
         inventory = self._inventory
@@ -67,9 +105,6 @@ class Owners:
             resources += inventory.namespaces.list_coverages(target)
         for image in {*footprint.images, *footprint.builders}:
             resources += [ORGANIZATION, *inventory.in_registry.get(image, ())]
-        for image in footprint.images:
-            for builder in (job for each in inventory.producers.get(image, ()) for job in each.list_builders(image)):
-                self._consumers[builder].add(footprint.name)
         for resource in resources:
             self._rows[resource].add(footprint.name)
 
@@ -100,78 +135,6 @@ class Owners:
             elif exemption.origin != "live" or resource_id(identity) not in self._through:
                 # A doubt in the cluster does not extend the finding of a manifest to other services.
                 self._through[resource_id(identity)].add(cluster)
-
-    def _list_rows(self, repository: str) -> set[str]:
-        """Return the rows to which the files of a repository belong."""
-        return {repository} - {""}
-
-    def find(self, result: Result) -> set[str]:
-        """Return the names of the rows of a result. There is at least one."""
-        paths, home = list(prefixes(result.subject)), self._inventory.footprints[result.container]
-        if home.is_repository:
-            names = self._find_in_repository(result, paths, home)
-        elif home.kind == "cluster" or self._controls[result.control].per == ORGANIZATION:
-            known = next((path for path in paths if path in self._rows or path in self._through), home.name)
-            names = unite(self._rows, self._through.get(known, [known]))
-        else:
-            names = set()
-        return {name for name in names if name in self._footprints} or {home.name}
-
-    def _find_in_repository(self, result: Result, paths: list[str], home: Footprint) -> set[str]:
-        names = unite(self._rows, paths) | ({home.name} if home.kind == "service" or home.is_listed else set())
-        return names | unite(
-            self._consumers, paths if self._controls[result.control].prerequisite in _OF_RELEASES else ()
-        )
-
-
-class ServiceOwners(Owners):
-    """The owners in a table whose services are images. A result of a repository belongs to the services whose image,
-    workload or deployment it concerns, or else to all services of the repository."""
-
-    def __init__(
-        self,
-        services: Services,
-        evidence: Evidence,
-        controls: Mapping[str, AskedControl | Control],
-    ) -> None:
-        self._services = services
-        self._third_party_rollouts: dict[str, str] = {}
-        """Rollout or Canary in a manifest, whose workload has no first-party image -> its repository."""
-        for workload in services.inventory.workloads:
-            if workload.repository and not (workload.images or workload.chart):
-                self._third_party_rollouts |= dict.fromkeys(workload.rollouts, workload.repository)
-        super().__init__(services.inventory, evidence, controls, services.footprints)
-        self._known = {resource_id(name): set[str]() for name in evidence.chart}
-        """Resource in a repository -> its rows. A chart without any may contain a further service."""
-        for name, footprint in services.footprints.items():
-            for workload in (each for each in (*footprint.workloads, *footprint.other_workloads) if each.chart):
-                for resource in (workload.chart, workload.id, *workload.rollouts):
-                    self._known.setdefault(resource, set()).add(name)
-            for chart in footprint.charts:
-                self._known.setdefault(chart, set()).add(name)
-        for resource, names in services.of_resource.items():
-            self._known.setdefault(resource_id(resource), set()).update(
-                names or self._list_rows(container_of(resource, services.inventory.footprints))
-            )
-        for identity, migration in evidence.migration.items():
-            if owners := services.of_resource.get(migration.folder.rstrip("/")):
-                self._known[identity] = owners
-        for identity, delivery in evidence.delivery.items():  # its unread objects may be those of a further service
-            self._rows[identity] = {services.inventory.locate(delivery.at)} - {""}
-        synced = ((identity, fact.workloads) for identity, fact in evidence.live.delivery_sync.items())
-        compared = ((identity, fact.workloads) for identity, fact in evidence.live.applied.items())
-        for identity, workloads in (*synced, *compared):
-            if workloads:
-                self._through[identity].update(workloads)
-        self._evidence = evidence
-        folders = services.inventory.migration_folders.values()
-        self._migration_folders = {folder.rstrip("/") for own in folders for folder in own}
-        self._add_fetched()
-        self._add_unaccounted()
-        self._unlisted = dict(self._list_unlisted_namespaces())
-        self._unseen = self._find_unseen_services()
-        deployments = (each for found in services.inventory.footprints.values() for each in found.deployments)
-        self._deployments = group_by(deployments, lambda each: (each.job, each.at))
 
     def _add_fetched(self) -> None:
         """Give a remote chart or image to the services with this chart, namespace or manifest, or else to its repository.
@@ -237,14 +200,14 @@ class ServiceOwners(Owners):
             yield path, services or {container_of(path, evidence.containers)}
 
     def _list_rows(self, repository: str) -> set[str]:
-        own = (
-            {repository} if repository in self._footprints and self._footprints[repository].kind == "service" else set()
-        )
-        return self._services.of_repository.get(repository, set()) | own or super()._list_rows(repository)
+        """Return the rows to which the files of a repository belong."""
+        is_service = repository in self._footprints and self._footprints[repository].kind == "service"
+        own = {repository} if is_service else set()
+        return self._services.of_repository.get(repository, set()) | own or {repository} - {""}
 
     def find(self, result: Result) -> set[str]:
         """Return the names of the rows of a result. There is none if the manifests settle it for all of them."""
-        names = self._unlisted.get(result.subject) or super().find(result)
+        names = self._unlisted.get(result.subject) or self._find_by_resource(result)
         if result.status == "unknown":
             names = names | self._unseen.get(result.subject, set())
         if self._controls[result.control].prerequisite == _MIGRATIONS:
@@ -257,6 +220,18 @@ class ServiceOwners(Owners):
                 names = {name for name in names if not self._footprints[name].runs_only_jobs} or names
         is_open = result.status == "unknown" and self._controls[result.control].prerequisite == _DIGESTS
         return set(filterfalse(self._is_synced, names)) if is_open and self._only_commits(result.subject) else names
+
+    def _find_by_resource(self, result: Result) -> set[str]:
+        """Return the rows of the resource of a result. There is at least one."""
+        paths, home = list(prefixes(result.subject)), self._inventory.footprints[result.container]
+        if home.is_repository:
+            names = self._find_in_repository(result, paths, home)
+        elif home.kind == "cluster" or self._controls[result.control].per == ORGANIZATION:
+            known = next((path for path in paths if path in self._rows or path in self._through), home.name)
+            names = unite(self._rows, self._through.get(known, [known]))
+        else:
+            names = set()
+        return {name for name in names if name in self._footprints} or {home.name}
 
     def _with_sharing(self, result: Result, names: set[str]) -> set[str]:
         """Return the rows of a result about how migrations run, with the services that need the same migrations."""
