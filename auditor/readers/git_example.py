@@ -9,6 +9,7 @@ from auditor.readers.text.yaml import Node, parse
 NAME = "releases.yaml"
 _TIME = 1_767_225_600
 _DAY = 86_400
+_FILE_MODE = 0o100644
 _AUTHOR = b"release <release@example.com>"
 
 
@@ -24,6 +25,7 @@ def create_history(path: Path) -> None:
     An item `{file: other}` gives the file the content of another file. An entry `branch NAME` creates a branch with one
     commit that is not merged.
     """
+    from dulwich.index import commit_tree
     from dulwich.objects import Blob, Commit
     from dulwich.refs import Ref
     from dulwich.repo import Repo
@@ -33,17 +35,13 @@ def create_history(path: Path) -> None:
     repository = Repo.init(str(folder), default_branch=b"main")
     parents: list[Any] = []
     for number, (tag, files) in enumerate(releases):
-        tree: dict[str, Any] = {}
+        entries = []
         for file, source in _read_files(files):
             blob = Blob.from_string((folder / source).read_bytes())
             repository.object_store.add_object(blob)
-            *folders, name = file.split("/")
-            subtree = tree
-            for folder_name in folders:
-                subtree = subtree.setdefault(folder_name, {})
-            subtree[name] = blob.id
+            entries.append((file.encode(), blob.id, _FILE_MODE))
         commit = Commit()
-        commit.tree, commit.parents = _write_tree(repository, tree), parents
+        commit.tree, commit.parents = commit_tree(repository.object_store, entries), parents
         commit.author = commit.committer = _AUTHOR
         commit.author_time = commit.commit_time = _TIME + number * 7 * _DAY
         commit.author_timezone = commit.commit_timezone = 0
@@ -66,16 +64,3 @@ def _read_files(node: Node) -> list[tuple[str, str]]:
         pairs = list(item.pairs())
         out.append((pairs[0][0], pairs[0][1].text) if pairs else (item.text, item.text))
     return out
-
-
-def _write_tree(repository: Any, content: dict[str, Any]) -> Any:
-    from dulwich.objects import Tree
-
-    tree = Tree()
-    for name, below in content.items():
-        if isinstance(below, dict):
-            tree.add(name.encode(), 0o040000, _write_tree(repository, below))
-        else:
-            tree.add(name.encode(), 0o100644, below)
-    repository.object_store.add_object(tree)
-    return tree.id
