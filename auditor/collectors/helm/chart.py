@@ -7,7 +7,7 @@ import json
 import os
 import stat
 import zlib
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path, PurePosixPath
 from typing import Any
 
@@ -228,16 +228,9 @@ def list_subchart_paths(chart: ChartFiles, base: str) -> Iterator[tuple[str, str
 def list_aliases(chart: ChartFiles, base: str, name: str) -> list[str]:
     """Return the names under which the chart at `base` renders its dependency `name`."""
     data = chart.files.get(f"{base}Chart.yaml", b"")
-    declared = parse_mapping("Chart.yaml", data).get("dependencies") if data else None
-    aliases = [item.raw_text_at("alias") or name for item in _find_dependency(declared, name)]
+    declared = parse_mapping("Chart.yaml", data).children("dependencies") if data else ()
+    aliases = [item.raw_text_at("alias") or name for item in declared if item.raw_text_at("name") == name]
     return aliases or [name]
-
-
-def _find_dependency(declared: Node | None, name: str) -> Iterator[Node]:
-    for item in declared.children() if declared is not None else ():
-        item_name = item.get("name")
-        if item_name is not None and item_name.text == name:
-            yield item
 
 
 def find_subchart(chart: ChartFiles, path: str) -> tuple[str, ...]:
@@ -259,3 +252,13 @@ def flatten_values(node: Node, prefix: str, depth: int) -> Iterator[tuple[str, N
             yield from flatten_values(value, name, depth + 1)
         elif value.items is None:
             yield name, value
+
+
+def flatten_texts(texts: Sequence[str | bytes]) -> dict[str, str]:
+    """Return the scalars of values files by name. Later files have priority."""
+    values: dict[str, str] = {}
+    for text in texts:
+        with contextlib.suppress(TextError):
+            for document in parse(text)[:1]:
+                values.update((name, node.text) for name, node in flatten_values(document, "", 0))
+    return values

@@ -6,7 +6,8 @@ from pathlib import Path
 from msgspec.structs import replace
 
 from auditor.collectors.helm import DEFAULT_NAMESPACE, DEFAULT_RELEASE, EXAMPLE_TAG, PLACEHOLDER_DIGEST, ChartSpec
-from auditor.collectors.helm.prepare import flatten_texts, resolve_path
+from auditor.collectors.helm.chart import flatten_texts
+from auditor.collectors.helm.prepare import resolve_path
 from auditor.collectors.helm.value_entries import POST_RENDERED, is_external, is_unread
 from auditor.evidence.context import CollectContext
 from auditor.model.installation import Layer

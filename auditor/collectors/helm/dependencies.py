@@ -1,12 +1,10 @@
 """Dependencies that a chart declares, but that charts/ does not contain. The objects of the chart itself can still be
 rendered; the objects of the missing dependencies are unknown."""
 
-import contextlib
 import hashlib
 import json
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from pathlib import PurePosixPath
 from typing import Any
 
 from msgspec.structs import replace
@@ -16,7 +14,7 @@ from auditor.collectors.helm import chart as charts
 from auditor.collectors.helm.chart import ChartFiles
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
 from auditor.collectors.helm.workloads import find_containers, find_objects, parse_output
-from auditor.readers.text.yaml import Node, TextError, parse
+from auditor.readers.text.yaml import Node, TextError
 
 _VALUE_REFERENCE = r"""\.Values(?:\.{0}(?![\w-])((?:\.\w+)*)|[ \t]+"{0}"((?:[ \t]+"[^"]*")*))"""
 """Matches references to the values of a dependency in templates: `.Values.redis.host` and `index .Values "redis"
@@ -30,11 +28,7 @@ _DIG = re.compile(r'\bdig((?: "\w+"){1,9}) (?:"[^"]*"|\w+) \.Values\.([\w-]+)(?!
 def find_missing(chart: ChartFiles) -> list[str]:
     """Return the names of missing dependencies, sorted. Helm refuses to render such a chart, even if they are disabled.
     Raises Unreadable."""
-    present = set()
-    for path, data in chart.all_files():
-        parts = PurePosixPath(path.replace("!", "/")).parts
-        if parts[0] == "charts" and parts[-1] == "Chart.yaml" and len(parts) == (4 if "!" in path else 3):
-            present.add(charts.parse_mapping(path, data).raw_text_at("name"))
+    present = {name for _, name in charts.list_subchart_paths(chart, "")}
     return sorted({dependency.raw_text_at("name") for dependency in declared_dependencies(chart)} - present - {""})
 
 
@@ -113,13 +107,7 @@ def _find_used_values(request: Request, value_keys: Iterable[str]) -> Iterator[s
         path: data for path, data in request.chart.files.items() if path.startswith(("templates/", "values.yaml"))
     }
     texts = [*(data.decode("utf-8", "replace") for data in own_files.values()), *request.values]
-    set_values = {key for key, _ in request.settings}
-    sources: list[bytes | str] = [own_files.get("values.yaml", b""), *request.values]
-    for values in sources:
-        with contextlib.suppress(TextError):
-            set_values.update(
-                key for document in parse(values)[:1] for key, _ in charts.flatten_values(document, "", 0)
-            )
+    set_values = {*dict(request.settings), *charts.flatten_texts(request.all_values)}
     for name in value_keys:
         pattern = re.compile(_VALUE_REFERENCE.format(re.escape(name)))
         for match in (match for text in texts for match in pattern.finditer(_expand_variable(text, name))):

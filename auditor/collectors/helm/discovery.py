@@ -75,6 +75,7 @@ from auditor.collectors.helm.deployments.unused_charts import HelmfileListing, f
 from auditor.collectors.helm.value_entries import ONE_OF, POST_RENDERED, UNREAD_VALUES
 from auditor.discovery.base import MANIFEST_SUFFIXES, Discovery, File, Tree
 from auditor.model.evidence import Assumed
+from auditor.model.record import group_by
 from auditor.readers.folders import is_below, parents_of
 from auditor.readers.text.files import TERRAFORM, git_root
 from auditor.readers.text.flow_style import flow_style
@@ -105,6 +106,7 @@ class Charts(Discovery):
 
     def __init__(self, tree: Tree) -> None:
         super().__init__(tree)
+        self._repository_of = tree.repository_of  # the searched folder can contain several repositories
         # Filled by `see`.
         self._nested_charts: set[Path] = set()
         """Charts in the folder of another chart that are not known to be deployed by themselves."""
@@ -232,10 +234,6 @@ class Charts(Discovery):
             repository = outside_repositories.get(chart) or self._repository_of(chart)
             names.setdefault(repository, {})[chart] = documents[0].text_at("name") if documents else ""
         return names
-
-    def _repository_of(self, path: Path) -> Path:
-        """Return the folder of the repository that contains a path. The searched folder can contain several."""
-        return self.tree.repository_of(path)
 
     def _read_terraform(self, file: File) -> None:
         """Add the deliveries in a Terraform file."""
@@ -615,10 +613,7 @@ class Charts(Discovery):
     @cached_property
     def _deliveries_by_folder(self) -> dict[Path, list[Delivery]]:
         """Return the deliveries of each folder. Use it only after `settle`."""
-        by_folder: dict[Path, list[Delivery]] = {}
-        for delivery in self._deliveries:
-            by_folder.setdefault(delivery.folder, []).append(delivery)
-        return by_folder
+        return group_by(self._deliveries, lambda delivery: delivery.folder)
 
     @cached_property
     def _production_namespaces(self) -> set[str]:

@@ -1,6 +1,5 @@
 """Check a chart and its values, and build the requests to render it."""
 
-import contextlib
 import os
 import re
 from collections.abc import Sequence
@@ -120,8 +119,6 @@ def resolve_path(root: Path, folder: Path, path: str) -> Path:
 
 def prepare(spec: ChartSpec, chart: ChartFiles, context: CollectContext) -> PreparedChart:
     """Read the values, and check all requirements for rendering. Raises ChartError."""
-    if chart.is_library:
-        raise ChartError("a library chart renders no objects", code="helm.library")
     if spec.rendered:  # the recording is not part of its own inputs
         recording = resolve_path(context.root, chart.folder, spec.rendered)
         chart.files.pop(Path(os.path.relpath(recording, chart.folder)).as_posix(), None)
@@ -263,7 +260,7 @@ def _list_inline_texts(spec: ChartSpec) -> frozenset[str]:
 
 def _find_configured_digest(spec: ChartSpec, names: list[str]) -> str | None:
     """Return the digest that an installation itself sets in one of these values, None if it sets none."""
-    given = flatten_texts(spec.documents) | spec.set
+    given = charts.flatten_texts(spec.documents) | spec.set
     return next((given[name] for name in names if given.get(name, UNKNOWN) != UNKNOWN), None)
 
 
@@ -271,7 +268,7 @@ def has_digests(spec: ChartSpec, prepared: PreparedChart) -> bool:
     """Return whether the values of a deployment contain each digest, without the placeholder for the rendering."""
     if prepared.digest_assumed or not prepared.digest_values:
         return False
-    values = flatten_texts([prepared.chart.files.get("values.yaml", b""), *prepared.requests[0][0].values]) | spec.set
+    values = charts.flatten_texts(prepared.requests[0][0].all_values) | spec.set
     return all(_DIGEST.search(values.get(name, "")) for name in prepared.digest_values)
 
 
@@ -286,18 +283,8 @@ def list_digest_values(spec: ChartSpec, chart: ChartFiles, texts: Sequence[str])
 def _find_digest_values(values: list[str | bytes]) -> list[str]:
     """Return the values for image digests: `image.digest`, or in a chart with several parts `web.image.digest` and
     `api.image.digest`. Invalid YAML has none, because Helm rejects it."""
-    names = [name for name in flatten_texts(values) if f".{name}".endswith(f".{DEFAULT_DIGEST_VALUE}")]
+    names = [name for name in charts.flatten_texts(values) if f".{name}".endswith(f".{DEFAULT_DIGEST_VALUE}")]
     return [DEFAULT_DIGEST_VALUE] if DEFAULT_DIGEST_VALUE in names else names
-
-
-def flatten_texts(texts: Sequence[str | bytes]) -> dict[str, str]:
-    """Return the scalars of values files by name. Later files have priority."""
-    values: dict[str, str] = {}
-    for text in texts:
-        with contextlib.suppress(TextError):
-            for document in parse(text)[:1]:
-                values.update((name, node.text) for name, node in charts.flatten_values(document, "", 0))
-    return values
 
 
 def _has_separating_comma(value: str) -> bool:

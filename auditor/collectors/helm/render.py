@@ -50,6 +50,11 @@ class Request(Struct, frozen=True):
     private: frozenset[str] = frozenset()
     """The inline values, which no message may contain."""
 
+    @property
+    def all_values(self) -> list[bytes | str]:
+        """The chart's own values.yaml, followed by `values`."""
+        return [self.chart.files.get("values.yaml", b""), *self.values]
+
 
 class RenderResult(Struct, frozen=True):
     """The result of a rendering."""

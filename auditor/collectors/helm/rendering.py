@@ -44,8 +44,8 @@ def obtain_rendering(
     for request, digest in first_requests:
         try:
             result = _render_or_replay(text, request, context)
-        except _HelmMissing as absent:
-            first_error = first_error or absent.refusal
+        except ChartError as unavailable:
+            first_error = first_error or unavailable
             continue
         except RenderError as error:
             if prepared.digest_assumed:  # a values schema may reject an unknown value
@@ -58,33 +58,23 @@ def obtain_rendering(
             break
     try:
         return _render_or_replay(text, last_request[0], context), *last_request
-    except _HelmMissing as absent:
+    except ChartError as unavailable:
         if without_digest is not None:  # a recording in which the digest had no effect
             return without_digest, first_requests[0][0], ""
-        raise (first_error or absent.refusal) from None
+        raise (first_error or unavailable) from None
     except RenderError as error:
         raise _explain_error(error, prepared) from None
 
 
-class _HelmMissing(Exception):
-    """Helm is not installed, and there is no matching recording."""
-
-    def __init__(self, refusal: ChartError) -> None:
-        super().__init__(refusal.reason)
-        self.refusal = refusal
-
-
 def _render_or_replay(text: str, request: Request, context: CollectContext) -> RenderResult:
-    """Render with Helm, or use the recording. Raises _HelmMissing, or RenderError if Helm fails."""
+    """Render with Helm, or use the recording. Raises RenderError if Helm fails, and ChartError if Helm is not installed
+    and there is no matching recording."""
     try:
         return _replay_if_requested(text, request, context) or render(request)
     except RenderError as error:
         if not error.not_installed:
             raise
-        try:
-            return _replay(text, request, error)
-        except ChartError as refusal:
-            raise _HelmMissing(refusal) from None
+        return _replay(text, request, error)
 
 
 def _uses_digest(rendering: RenderResult) -> bool:
@@ -146,10 +136,8 @@ def _explain_error(error: RenderError, prepared: PreparedChart) -> ChartError:
         return prepared.missing_error(prepared.missing_dependencies)
     file = ""
     if error.template:
-        try:
+        with contextlib.suppress(Unreadable):
             file = charts.template_file(chart, error.template)
-        except Unreadable:
-            file = ""
     line = error.line if file and not file.endswith(".tgz") else 0
     values = list_cited(error.reason)
     return ChartError(

@@ -92,8 +92,7 @@ def _find_rollouts(rendering: RenderResult) -> set[str]:
 
 def _find_likely_switches(request: Request) -> Iterator[tuple[str, str]]:
     """Yield the Boolean values of the chart whose names suggest that they change how it is deployed."""
-    sources: list[bytes | str] = [request.chart.files.get("values.yaml", b""), *request.values]
-    for source in sources:
+    for source in request.all_values:
         try:
             documents = parse(source)
         except TextError:

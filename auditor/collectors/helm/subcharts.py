@@ -64,7 +64,7 @@ def _extract(chart: ChartFiles, path: str) -> ChartFiles:
 def are_disabled(request: Request, prefixes: tuple[str, ...]) -> bool:
     """Return whether conditions disable the subcharts whose rendered templates start with these prefixes."""
     chart = request.chart
-    layers = [parse_layer(chart.files.get("values.yaml", b"")), *map(parse_layer, request.values)]
+    layers = map(parse_layer, request.all_values)
     values = merge_layers([*layers, *(setting_layer(*setting) for setting in request.settings)])
     subcharts = [item for item in list_subcharts(chart) if f"{chart.name}/charts/{item.alias}/" in prefixes]
     return bool(subcharts) and all(item.is_enabled(values) is False for item in subcharts)

@@ -53,9 +53,8 @@ def only_third_party(request: Request, names: Collection[str], owner: str) -> bo
         ):
             return False
     keys = {*dependencies.find_value_keys(request.chart, names), "global"}
-    sources: list[bytes | str] = [request.chart.files.get("values.yaml", b""), *request.values]
     try:
-        values = [values for source in sources for document in parse(source)[:1] for values in document.pairs()]
+        values = [pair for text in request.all_values for document in parse(text)[:1] for pair in document.pairs()]
     except TextError:
         return False
     images = [image for key, node in values if key in keys for image in _find_images(node)]

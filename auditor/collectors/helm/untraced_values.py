@@ -12,7 +12,8 @@ from msgspec.structs import replace
 from auditor.analysis.rollouts import is_supported
 from auditor.analysis.scope.first_party import official_images
 from auditor.collectors.helm import EXAMPLE_DIGEST, EXAMPLE_TAG, PLACEHOLDER_DIGEST, ChartSpec
-from auditor.collectors.helm.prepare import ChartError, PreparedChart, flatten_texts
+from auditor.collectors.helm.chart import flatten_texts
+from auditor.collectors.helm.prepare import ChartError, PreparedChart
 from auditor.collectors.helm.render import RenderError, RenderResult, Request, render
 from auditor.collectors.helm.rendering import obtain_rendering
 from auditor.collectors.helm.workloads import find_containers, find_objects, parse_output
@@ -38,7 +39,7 @@ def render_with_untraced(spec: ChartSpec, prepared: PreparedChart, context: Coll
     keys = [key for key, value in spec.set.items() if value == UNKNOWN]
     if not keys:
         return obtain_rendering(spec, prepared, context)
-    known = flatten_texts([prepared.chart.files.get("values.yaml", b""), *prepared.requests[0][0].values])
+    known = flatten_texts(prepared.requests[0][0].all_values)
     unnamed = [key for key in keys if _IMAGE_NAME_KEY.search(key) and not _is_image_name(known.get(key, ""))]
     prepared = _add_settings(prepared, dict.fromkeys(unnamed, IMAGE))
     others = {key: _choose_other_value(known.get(key, "")) for key in keys if key not in unnamed}

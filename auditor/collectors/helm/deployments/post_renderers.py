@@ -11,6 +11,7 @@ from pathlib import Path
 from auditor.analysis.kubernetes.applied.walk import find_reachable
 from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, nodes, possible_paths
 from auditor.collectors.helm.deployments.deliveries import Delivery, may_declare_deliveries
+from auditor.model.record import group_by
 from auditor.readers.text.kustomization_keys import may_render_charts
 from auditor.readers.text.yaml import TextError, parse
 
@@ -22,13 +23,10 @@ class _DeliveryIndex:
 
     def __init__(self, deliveries: Sequence[Delivery]) -> None:
         self._deliveries = tuple(deliveries)
-        self._by_folder: dict[Path, list[Delivery]] = {}
-        self._by_patterns: dict[tuple[Path, tuple[str, ...]], list[Delivery]] = {}
+        self._by_folder = group_by(deliveries, lambda item: item.folder)
+        with_patterns = (item for item in deliveries if item.patterns)
+        self._by_patterns = group_by(with_patterns, lambda item: (item.repository, tuple(item.patterns)))
         self._declaring: dict[Path, set[Path]] = {}
-        for item in deliveries:
-            self._by_folder.setdefault(item.folder, []).append(item)
-            if item.patterns:
-                self._by_patterns.setdefault((item.repository, tuple(item.patterns)), []).append(item)
 
     def is_current(self, deliveries: Sequence[Delivery]) -> bool:
         """Return whether the index contains exactly these deliveries."""
