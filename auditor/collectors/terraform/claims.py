@@ -29,10 +29,6 @@ class Claims:
     """Further claims. None if the list is incomplete."""
     corrections: dict[str, str]
     """Common wrong name -> correct claim."""
-    formats: dict[str, re.Pattern[str]]
-    """Claim -> the format of its values. Each named group is a claim that the value also determines."""
-    prefix_formats: dict[str, re.Pattern[str]]
-    """Claim -> the format of the beginning of its values, with the same groups."""
     valid_values: dict[str, re.Pattern[str]]
     """Claim -> the format of valid values."""
 
@@ -41,6 +37,8 @@ class Claims:
 _GOCDNEXT_SUBJECT = re.compile(
     r"project:(?P<project_slug>[^:*]+):pipeline:(?P<pipeline>[^:*]+):(?:ref_type:(?:branch|tag|none):ref:(?P<ref>[^*]+)|pull_request)"
 )
+"""Each named group is a claim that the subject also determines."""
+_GOCDNEXT_SUBJECT_START = re.compile(r"project:(?P<project_slug>[^:*]+):(?:pipeline:(?P<pipeline>[^:*]+):)?")
 _NAME = re.compile(r"[^:*]+")
 _GOCDNEXT = Claims(
     properties={
@@ -62,8 +60,6 @@ _GOCDNEXT = Claims(
         "pipeline_name": "pipeline",
         "ref_path": "ref",
     },
-    formats={"sub": _GOCDNEXT_SUBJECT},
-    prefix_formats={"sub": re.compile(r"project:(?P<project_slug>[^:*]+):(?:pipeline:(?P<pipeline>[^:*]+):)?")},
     valid_values={
         "sub": _GOCDNEXT_SUBJECT,
         "ref": re.compile(r"(?!refs/)[^*]+"),
@@ -85,8 +81,6 @@ _GITHUB = Claims(
     },
     other_claims=None,
     corrections={"repo": "repository", "branch": "ref", "subject": "sub", "audience": "aud"},
-    formats={},  # see `github_claims`
-    prefix_formats={},
     valid_values={
         "sub": re.compile(r"[^*]+:[^*]+"),
         "ref": re.compile(r"refs/[^*]+"),
@@ -140,9 +134,9 @@ def _identifies_one(claim: str, value: str, claims: Claims) -> bool:
     """
     if claims is _GITHUB and claim in github_claims.COMPOSED:
         return github_claims.is_determined(claim, value)
-    pattern = claims.formats.get(claim) or claims.valid_values.get(claim)
+    pattern = claims.valid_values.get(claim)
     match = pattern.fullmatch(value) if pattern is not None else None
-    if claim in claims.formats:
+    if claim == "sub":
         return match is not None and not has_placeholder(
             _remove_spans(value, [match.span(name) for name in match.groupdict()])
         )
@@ -160,7 +154,7 @@ def is_contradictory(terms: dict[str, Term], product: str | None) -> bool:
     claims = PRODUCTS.get(product or "", _GOCDNEXT)
     if claims is _GITHUB:
         return github_claims.is_contradictory(terms)
-    for part in _contained_terms({name: term for name, term in terms.items() if name == "sub"}, claims):
+    for part in _contained_terms(terms, claims):
         other = terms.get(part.claim)
         if claims.properties[part.claim] != "project" or other is None or other.how not in EXACT:
             continue
@@ -170,27 +164,19 @@ def is_contradictory(terms: dict[str, Term], product: str | None) -> bool:
 
 
 def _contained_terms(terms: dict[str, Term], claims: Claims) -> Iterator[Term]:
-    """Yield the claims that are contained in the values, or in the required beginnings, of other claims."""
-    for name, pattern in claims.formats.items():
-        term = terms.get(name)
-        if term is None:
-            continue
-        if term.how in EXACT:
-            matches = [pattern.fullmatch(value) for value in term.values]
-        else:
-            matches = [claims.prefix_formats[name].match(value) for value in term.starts]
-        for claim, values in _common_groups([match.groupdict() if match else {} for match in matches], claims):
-            yield exact_term(claim, values, term.at)
-
-
-def _common_groups(matches: list[dict[str, str | None]], claims: Claims) -> Iterator[tuple[str, tuple[str, ...]]]:
-    """Yield the groups that every match has, with their values. A group can be replaced by another one for the same
-    property."""
-    for claim in matches[0] if matches else ():
-        equivalent = [other for other in matches[0] if claims.properties[other] == claims.properties[claim]]
-        values = tuple(dict.fromkeys(value for match in matches if (value := match.get(claim)) is not None))
-        if values and all(any(match.get(other) is not None for other in equivalent) for match in matches):
-            yield claim, values
+    """Yield the claims that each value, or each required beginning, of a subject of gocdnext contains. For GitHub
+    Actions, see `github_claims`."""
+    subject = terms.get("sub")
+    if subject is None or claims is _GITHUB:
+        return
+    if subject.how in EXACT:
+        matches = [_GOCDNEXT_SUBJECT.fullmatch(value) for value in subject.values]
+    else:
+        matches = [_GOCDNEXT_SUBJECT_START.match(value) for value in subject.starts]
+    groups = [match.groupdict() if match else {} for match in matches]
+    for claim in groups[0] if groups else ():
+        if all(each.get(claim) for each in groups):
+            yield exact_term(claim, tuple(dict.fromkeys(each[claim] for each in groups)), subject.at)
 
 
 def _build_pin(term: Term, claims: Claims, product: str | None, cloud: str) -> Pin:
