@@ -89,7 +89,7 @@ def _belongs_to_controller(obj: Object) -> bool:
         bool(obj.generated or obj.installs_controller)
         or obj.kind == VALUES
         or (obj.is_a("", "ConfigMap") and configures_controller(obj.name))
-        or is_any_controller(obj.group, obj.kind, obj.name, obj.node)
+        or is_any_controller(obj)
     )
 
 

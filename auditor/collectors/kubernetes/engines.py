@@ -30,30 +30,23 @@ _IMAGES = {
 """Key -> expression for the image of the controller."""
 
 
-def unsupported_controller(group: str, kind: str, node: Node) -> str:
+def unsupported_controller(obj: Object) -> str:
     """Return the unsupported admission controller whose policy verifies images, "" for other objects."""
-    if group == "policies.kubewarden.io" and kind.removeprefix("Cluster") in {
-        "AdmissionPolicy",
-        "AdmissionPolicyGroup",
-    }:
-        return "Kubewarden" if "verify-image" in node.raw_text_at("spec", "module") else ""
-    return _NOT_JUDGED.get(group, "")
+    is_policy = obj.kind.removeprefix("Cluster") in {"AdmissionPolicy", "AdmissionPolicyGroup"}
+    if obj.group == "policies.kubewarden.io" and is_policy:
+        return "Kubewarden" if "verify-image" in obj.node.raw_text_at("spec", "module") else ""
+    return _NOT_JUDGED.get(obj.group, "")
 
 
-def is_kyverno_controller(group: str, kind: str, name: str, node: Node) -> bool:
-    """Return whether an object is Kyverno's admission controller, by its name or image. A chart can change the name,
-    and before 1.10 it was `kyverno`."""
-    return ((group, kind) == ("apps", "Deployment") and name == KYVERNO_CONTROLLER) or runs_controller_image(
-        KYVERNO, group, kind, node
-    )
-
-
-def runs_controller_image(engine: str, group: str, kind: str, node: Node) -> bool:
-    """Return whether an object runs the image of an admission controller."""
-    if (group, kind) != ("apps", "Deployment"):
+def runs_controller(obj: Object, engine: str) -> bool:
+    """Return whether an object is the Deployment of an admission controller. For Kyverno, its name is sufficient, but not
+    required: a chart can change the name, and before 1.10 it was `kyverno`."""
+    if not obj.is_a("apps", "Deployment"):
         return False
-    containers = items(node, "spec", "template", "spec", "containers")
-    return any((image := c.get("image")) is not None and _IMAGES[engine].search(image.text) for c in containers)
+    if engine == KYVERNO and obj.name == KYVERNO_CONTROLLER:
+        return True
+    containers = items(obj.node, "spec", "template", "spec", "containers")
+    return any(_IMAGES[engine].search(container.text_at("image")) for container in containers)
 
 
 def is_connaisseur_config_map(obj: Object) -> bool:
@@ -70,32 +63,19 @@ def connaisseur_values(obj: Object) -> Node | None:
 
 def may_belong_to_connaisseur(obj: Object) -> bool:
     """Return whether an object runs Connaisseur or may contain its configuration."""
-    return (
-        is_connaisseur_config_map(obj)
-        or connaisseur_values(obj) is not None
-        or runs_controller_image(CONNAISSEUR, obj.group, obj.kind, obj.node)
-    )
+    return is_connaisseur_config_map(obj) or connaisseur_values(obj) is not None or runs_controller(obj, CONNAISSEUR)
 
 
-def is_controller_of_engine(engine: str, group: str, kind: str, name: str, node: Node) -> bool:
-    """Return whether an object is the Deployment of an admission controller."""
-    if engine == KYVERNO:
-        return is_kyverno_controller(group, kind, name, node)
-    return runs_controller_image(engine, group, kind, node)
-
-
-def is_any_controller(group: str, kind: str, name: str, node: Node) -> bool:
+def is_any_controller(obj: Object) -> bool:
     """Return whether an object is the Deployment of any supported admission controller."""
-    return is_kyverno_controller(group, kind, name, node) or any(
-        runs_controller_image(engine, group, kind, node) for engine in _IMAGES
-    )
+    return obj.kind == "Deployment" and any(runs_controller(obj, engine) for engine in _IMAGES)
 
 
 def find_controller(obj: Object) -> str:
     """Return the admission or rollout controller that an object runs, "" for other objects."""
     if not obj.is_a("apps", "Deployment"):
         return ARGO_ROLLOUTS if obj.is_a("argoproj.io", "RolloutManager") else ""
-    engines = (name for name in ENGINES if is_controller_of_engine(name, obj.group, obj.kind, obj.name, obj.node))
+    engines = (name for name in ENGINES if runs_controller(obj, name))
     images = (each.text_at("image") for each in items(obj.node, "spec", "template", "spec", "containers"))
     return next(engines, "") or next(filter(None, map(controller_of_address, images)), "")
 

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.vocabulary.controllers import CONNAISSEUR, KYVERNO, POLICY_CONTROLLER
 from auditor.collectors.kubernetes.default_places import default_location
-from auditor.collectors.kubernetes.engines import may_belong_to_connaisseur, runs_controller_image
+from auditor.collectors.kubernetes.engines import may_belong_to_connaisseur, runs_controller
 from auditor.collectors.kubernetes.kyverno import controller as kyverno_controller
 from auditor.collectors.kubernetes.kyverno.installation import assume_kyverno, configures_kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import GROUPS as KYVERNO_GROUPS
@@ -80,4 +80,4 @@ class Engines:
 
 def _belongs_to_policy_controller(obj: Object) -> bool:
     is_policy = obj.is_a(CLUSTER_IMAGE_POLICY.group, CLUSTER_IMAGE_POLICY.kind)
-    return is_policy or runs_controller_image(POLICY_CONTROLLER, obj.group, obj.kind, obj.node)
+    return is_policy or runs_controller(obj, POLICY_CONTROLLER)

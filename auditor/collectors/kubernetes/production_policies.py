@@ -73,7 +73,7 @@ class ProductionPolicies:
                 yield from readers[policy_kind](obj, identity)
             elif obj.group == "admissionregistration.k8s.io" and obj.name in KYVERNO_WEBHOOKS:
                 exemptions.extend(doubted(webhook_exemptions(obj, identity, self.kyverno), obj.unlisted))
-            elif engine := unsupported_controller(obj.group, obj.kind, obj.node):
+            elif engine := unsupported_controller(obj):
                 reason = f"{engine} is not supported, so its policies are not evaluated."
                 yield obj.gap("admission_policy", identity, reason, code="admission.unsupported", values=(engine,))
         if self.kyverno.settings is not None:

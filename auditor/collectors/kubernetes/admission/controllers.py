@@ -4,7 +4,7 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import items
-from auditor.collectors.kubernetes.engines import runs_controller_image
+from auditor.collectors.kubernetes.engines import runs_controller
 from auditor.model.place import At
 from auditor.readers.text.images import tag_and_digest
 from auditor.readers.text.yaml import Node
@@ -33,7 +33,7 @@ class ControllerDeployment(Struct, frozen=True):
 def find_controller_deployment(manifests: Manifests, engine: str) -> ControllerDeployment:
     """Return the Deployment that runs the image of an admission controller."""
     for obj in manifests.objects:
-        if runs_controller_image(engine, obj.group, obj.kind, obj.node):
+        if runs_controller(obj, engine):
             container = next(iter(items(obj.node, "spec", "template", "spec", "containers")), None)
             return ControllerDeployment(obj, container, container.get("image") if container is not None else None)
     return ControllerDeployment()

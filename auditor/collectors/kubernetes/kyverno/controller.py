@@ -9,7 +9,7 @@ from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import OPEN, items
 from auditor.analysis.vocabulary.controllers import KYVERNO
 from auditor.analysis.vocabulary.stages import names_other_environment
-from auditor.collectors.kubernetes.engines import is_kyverno_controller
+from auditor.collectors.kubernetes.engines import runs_controller
 from auditor.collectors.kubernetes.kyverno.installation import (
     SETTINGS,
     Flags,
@@ -31,9 +31,7 @@ _FLAG = re.compile(r"^--?([A-Za-z][A-Za-z0-9]{0,60})(?:=(.*))?$", re.DOTALL)
 
 def find_kyverno(manifests: Manifests, default: At) -> Kyverno:
     """Return the settings of Kyverno. `default`: location for defaults."""
-    deployments = production_objects(
-        [o for o in manifests.objects if is_kyverno_controller(o.group, o.kind, o.name, o.node)]
-    )
+    deployments = production_objects([o for o in manifests.objects if runs_controller(o, KYVERNO)])
     deployment = next(iter(deployments), None)
     settings = _settings(manifests, deployment)
     installer = next(iter(production_objects([o for o in manifests.objects if o.installs_controller == KYVERNO])), None)

@@ -5,7 +5,7 @@ from msgspec import Struct
 from auditor.analysis.kubernetes.objects import Manifests, Object
 from auditor.analysis.kubernetes.values import is_open
 from auditor.analysis.vocabulary.controllers import KYVERNO
-from auditor.collectors.kubernetes.engines import is_kyverno_controller
+from auditor.collectors.kubernetes.engines import runs_controller
 from auditor.model.place import At
 from auditor.readers.text.images import DEFAULT_REGISTRY
 from auditor.readers.text.yaml import Node
@@ -87,7 +87,7 @@ def assume_kyverno(
 def configures_kyverno(obj: Object) -> bool:
     """Return whether an object runs or installs Kyverno, or is its default ConfigMap."""
     return (
-        is_kyverno_controller(obj.group, obj.kind, obj.name, obj.node)
+        runs_controller(obj, KYVERNO)
         or obj.installs_controller == KYVERNO
         or (obj.is_a("", "ConfigMap") and obj.name == SETTINGS)
     )

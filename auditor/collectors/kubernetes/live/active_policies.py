@@ -12,7 +12,7 @@ from auditor.analysis.vocabulary.controllers import CONNAISSEUR, ENGINES, KYVERN
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.extent import Reason
 from auditor.collectors.kubernetes.admission.webhooks import Webhook
-from auditor.collectors.kubernetes.engines import is_controller_of_engine
+from auditor.collectors.kubernetes.engines import runs_controller
 from auditor.collectors.kubernetes.live.ca_bundles import parse_last_expiry
 from auditor.collectors.kubernetes.live.webhooks import find_unread_webhooks, missing_webhook
 from auditor.collectors.kubernetes.policy_kind import Release
@@ -175,9 +175,7 @@ class ActivePolicies:
         A controller with an unknown name is expected in the namespace of the webhook's service.
         """
         deployments = [obj for obj in self._manifests.objects if obj.is_a("apps", "Deployment")]
-        controllers = [
-            obj for obj in deployments if is_controller_of_engine(engine, obj.group, obj.kind, obj.name, obj.node)
-        ]
+        controllers = [obj for obj in deployments if runs_controller(obj, engine)]
         homes = {webhook.node.text_at("clientConfig", "service", "namespace") for webhook in asking}
         counts = [
             _count_available_replicas(obj)
@@ -215,11 +213,7 @@ class ActivePolicies:
         for manifest_gap in self._manifests.unread:
             if NOT_IN_FORCE in (manifest_gap.hides or ()):
                 return manifest_gap
-        homes = {
-            o.namespace
-            for o in self._manifests.objects
-            if is_controller_of_engine(KYVERNO, o.group, o.kind, o.name, o.node)
-        }
+        homes = {o.namespace for o in self._manifests.objects if runs_controller(o, KYVERNO)}
         for lease in self._manifests.objects:
             if not lease.is_a("coordination.k8s.io", "Lease") or lease.name != HEALTH:
                 continue

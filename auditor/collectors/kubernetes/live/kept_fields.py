@@ -7,6 +7,7 @@ to a mapping keeps everything below it.
 from collections.abc import Mapping
 from typing import Any
 
+from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.pods import ROLES
 from auditor.collectors.kubernetes.engines import is_any_controller
 from auditor.collectors.kubernetes.live import containers, delivery_fields, roles
@@ -16,6 +17,7 @@ from auditor.collectors.kubernetes.live.pods import GENERATION, INSTANTIATE, own
 from auditor.collectors.kubernetes.policy_kind import PolicyKind
 from auditor.collectors.kubernetes.policy_kinds import POLICY_KINDS
 from auditor.collectors.kubernetes.resources import RBAC
+from auditor.readers.text.document import Document
 from auditor.readers.text.json_locations import ResponseDocument
 
 _ANNOTATIONS = (
@@ -68,8 +70,9 @@ _REVISION = fields(_IDENTITY, {"spec.template.spec": _IMAGES, "metadata.annotati
 def _select_deployment(item: Any) -> Any:
     """Return a Deployment. Only that of an admission controller has settings."""
     kept = select(item, _DEPLOYMENT)
-    is_controller = is_any_controller("apps", "Deployment", item["metadata"]["name"], ResponseDocument("", kept).tree())
-    return select(item, _CONTROLLER) if is_controller else kept
+    tree, name = ResponseDocument("", kept).tree(), item["metadata"]["name"]
+    deployment = Object("apps", "v1", "Deployment", "", name, tree, Document("", "", b""))
+    return select(item, _CONTROLLER) if is_any_controller(deployment) else kept
 
 
 def _unless_owned(kind: str, rule: Rule, owned: Rule = _REVISION) -> Rule:

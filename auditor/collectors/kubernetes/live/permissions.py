@@ -60,9 +60,7 @@ class PermissionCheck:
         self, production: list[str], manifests: Manifests, roles: Roles, *, get_runs_commands: bool = False
     ) -> None:
         self.production, self.whole = production, all_rights(manifests)
-        controller_namespaces = {
-            obj.namespace for obj in manifests.objects if is_any_controller(obj.group, obj.kind, obj.name, obj.node)
-        }
+        controller_namespaces = {obj.namespace for obj in manifests.objects if is_any_controller(obj)}
         self.controlled, self.engines = bool(controller_namespaces), _ENGINES | controller_namespaces
         self._roles, self._identities = roles, PowerfulIdentities(roles)
         self._exec_verbs = {"create", "get"} if get_runs_commands else {"create"}

@@ -158,7 +158,7 @@ def _build_gap(resource: Resource, error: RequestError, name: str = "") -> Manif
 def _settings_names(found: list[Object]) -> Iterator[str]:
     """Return the names of the ConfigMaps that admission controllers use."""
     for obj in found:
-        if not is_any_controller(obj.group, obj.kind, obj.name, obj.node):
+        if not is_any_controller(obj):
             continue
         spec = obj.node.get("spec", "template", "spec")
         names = [volume.get("configMap", "name") for volume in items(spec, "volumes")]

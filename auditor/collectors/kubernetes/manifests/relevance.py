@@ -33,7 +33,7 @@ def binds_users(text: bytes) -> bool:
 def affected_facts(obj: Object) -> frozenset[str] | None:
     """Return the kinds of fact that an object can affect, None for any kind."""
     runs_pods = obj.runs_pods
-    if (runs_pods or obj.kind in OBJECTS) and not is_any_controller(obj.group, obj.kind, obj.name, obj.node):
+    if (runs_pods or obj.kind in OBJECTS) and not is_any_controller(obj):
         workload = {"workload"} if obj.kind == "Deployment" else {CONTAINERS} if runs_pods else set()
         workload |= {"workload_migration"} if may_migrate(obj) else set()
         return frozenset({*workload, *(ROLLOUT_KINDS if obj.kind in OBJECTS else ())})

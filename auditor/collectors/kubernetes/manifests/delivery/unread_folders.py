@@ -137,7 +137,7 @@ def _decides(obj: Object) -> bool:
     """Return whether an object is a policy, or installs or configures an admission controller."""
     return (
         find_kind(obj.group, obj.kind) is not None
-        or is_any_controller(obj.group, obj.kind, obj.name, obj.node)
+        or is_any_controller(obj)
         or (obj.is_a("", "ConfigMap") and configures_controller(obj.name))
         or any(controller_of_chart(release.chart) for release in releases(obj, []))
     )
