@@ -12,7 +12,6 @@ from auditor.analysis.kubernetes.partial_templates import render
 from auditor.analysis.kubernetes.releases import Release, nested_mapping
 from auditor.analysis.kubernetes.values import is_open
 from auditor.collectors.kubernetes.manifests.chart_values import Layers
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import build_node, merge_values, with_source
@@ -32,7 +31,7 @@ def read_values(release: Release, context: CollectContext) -> tuple[Node, list[t
             try:
                 layers = list(_read_file(path, release, context))
             except (Unreadable, TextError) as error:
-                if not skips_missing_files(obj.node) or exists(path):
+                if not skips_missing_files(obj.node) or path.exists():
                     unread.append((node, str(error)))
         for layer in layers:
             values = (merge_values(values, layer) or values) if layer is not None and layer.kind == "map" else values
@@ -44,10 +43,10 @@ def read_dependency_values(source: AppliedSource, context: CollectContext) -> It
     it, and whether they are final. The collector `helm` reports a chart that cannot be read."""
     release, chart, layers = source.release, source.folder, Layers(Manifests(), context)
     try:
-        metadata = layers.file(chart / CHART) if exists(chart / CHART) else None
+        metadata = layers.file(chart / CHART) if (chart / CHART).exists() else None
     except Unreadable, TextError:
         return
-    defaults = [("inside", build_node("values.yaml", release.object.node))] if exists(chart / "values.yaml") else []
+    defaults = [("inside", build_node("values.yaml", release.object.node))] if (chart / "values.yaml").exists() else []
     given = [layer for layer in release.layers if layer[0] != "lost" or layer[1].get("path") is None]  # it is `chart`
     for dependency in metadata.children("dependencies") if metadata is not None else ():
         if dependency.text_at("repository").partition(":")[0] not in {"", "file"}:

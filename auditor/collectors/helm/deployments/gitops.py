@@ -4,7 +4,7 @@ import glob
 import re
 from collections.abc import Iterator
 from functools import partial
-from os.path import isfile, normpath
+from os.path import normpath
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -63,7 +63,7 @@ def _names_folder(source: AppliedSource, root: Path) -> bool:
     """Return whether a source names a folder of the repository `root`, or a chart of another audited one. Without
     `path`, Flux usually applies another repository."""
     has_path = source.node.text_at("path") if source.by.kind == "Kustomization" else source.path
-    is_known = source.folder.is_relative_to(root) or isfile(source.folder / CHART_FILE)  # noqa: PTH113 - it raises no errors
+    is_known = source.folder.is_relative_to(root) or (source.folder / CHART_FILE).is_file()
     return bool(has_path) and is_known and source.folder.is_relative_to(source.repository) and not is_external(source)
 
 

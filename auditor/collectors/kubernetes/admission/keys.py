@@ -7,6 +7,8 @@ from typing import Literal
 
 from msgspec import Struct
 
+from auditor.readers.der import DerValue
+
 MAX_TEXT = 64_000
 State = Literal["parsed", "placeholder", "broken"]
 
@@ -71,39 +73,17 @@ def _key(label: str, body: str, end: str) -> Key:
 
 def public_key_info(der: bytes) -> bytes:
     """Return the data if it is a SubjectPublicKeyInfo (RFC 5280) of a known key type. Raises ValueError otherwise."""
-    content, rest = _element(der, _SEQUENCE)
-    algorithm, bits = _element(content, _SEQUENCE)
-    oid, _ = _element(algorithm, _OID)
-    key, trailing = _element(bits, _BIT_STRING)
-    if rest or trailing or oid not in _ALGORITHMS or len(key) < 2 or key[0] != 0:
+    (info,) = DerValue(0, der, der).children(_SEQUENCE)
+    algorithm, key = info.children(_SEQUENCE, _BIT_STRING)
+    if algorithm.children(_OID)[0].content not in _ALGORITHMS or len(key.content) < 2 or key.content[0] != 0:
         raise ValueError
     return der
 
 
 def _of_certificate(der: bytes) -> bytes:
-    """Return the SubjectPublicKeyInfo of an X.509 certificate."""
-    certificate, rest = _element(der, _SEQUENCE)
-    body, _ = _element(certificate, _SEQUENCE)
-    if rest:
-        raise ValueError
-    if body[0] == _VERSION:
-        _, body = _element(body, _VERSION)
-    for expected in (_INTEGER, _SEQUENCE, _SEQUENCE, _SEQUENCE, _SEQUENCE):
-        _, body = _element(body, expected)
-    _, after = _element(body, _SEQUENCE)
-    return public_key_info(body[: len(body) - len(after)])
-
-
-def _element(data: bytes, tag: int) -> tuple[bytes, bytes]:
-    """Return (content, remaining data) of a DER element. Raises ValueError or IndexError if it does not have this
-    tag."""
-    length, start = data[1], 2
-    if length & 0x80:
-        count = length & 0x7F
-        if not 1 <= count <= 4:
-            raise ValueError
-        length = int.from_bytes(data[2 : 2 + count], "big")
-        start = 2 + count
-    if data[0] != tag or start + length > len(data):
-        raise ValueError
-    return data[start : start + length], data[start + length :]
+    """Return the SubjectPublicKeyInfo of an X.509 certificate. Raises ValueError or IndexError."""
+    (certificate,) = DerValue(0, der, der).children(_SEQUENCE)
+    body = certificate.children(_SEQUENCE)[0]
+    version = [_VERSION] if body.content[0] == _VERSION else []
+    tags = [*version, _INTEGER, *[_SEQUENCE] * 5]  # serial number, algorithm, issuer, validity, subject and key
+    return public_key_info(body.children(*tags)[len(tags) - 1].whole)

@@ -19,7 +19,6 @@ from auditor.collectors.kubernetes.gitops.origins import Origin, Origins
 from auditor.collectors.kubernetes.manifests.chart_marks import chart_texts
 from auditor.collectors.kubernetes.manifests.chart_values import Layers
 from auditor.collectors.kubernetes.manifests.kustomize.generated_objects import INFLATED
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.model.facts.kubernetes import DeployedInput
 from auditor.readers.text import files
 from auditor.readers.text.document import Document
@@ -103,7 +102,7 @@ class Contents:
             return True
         if any(name.encode() in text for text in texts for name in ("/".join(image.split("/")[-2:]), "helmCharts")):
             return True
-        charts = [chart for chart in application.charts if chart.folder is None or exists(chart.folder / CHART)]
+        charts = [chart for chart in application.charts if chart.folder is None or (chart.folder / CHART).exists()]
         return not (texts or charts) or any(self._may_render(application, chart, image) for chart in charts)
 
     def _may_render(self, application: Application, chart: Chart, image: str) -> bool:
@@ -113,7 +112,7 @@ class Contents:
         if (
             not (chart.folder and metadata and is_whole)
             or any(items(metadata, "dependencies"))
-            or exists(chart.folder / "charts")
+            or (chart.folder / "charts").exists()
         ):
             return True
         name, names = image.rpartition("/")[2], (each.source.release_name for each in application.deliveries)
@@ -182,7 +181,7 @@ class Contents:
             name, address, version = (item.text_at(key) for key in ("name", "repository", "version"))
             lock = items(self._read(folder / "Chart.lock"), "dependencies")
             version = next((entry.text_at("version") for entry in lock if entry.text_at("name") == name), version)
-            is_copied = any(exists(folder / "charts" / file) for file in (name, f"{name}-{version}.tgz"))
+            is_copied = any((folder / "charts" / file).exists() for file in (name, f"{name}-{version}.tgz"))
             if address and not address.startswith("file:") and not is_copied:
                 origin = self._origins.artifact(f"{address.rstrip('/')}/{name}", version, application.by.at(item))
                 values = self._read(folder / "values.yaml")
@@ -192,7 +191,7 @@ class Contents:
 
     def _read(self, path: Path) -> Node | None:
         try:
-            return self._layers.file(path) if exists(path) else None
+            return self._layers.file(path) if path.exists() else None
         except Unreadable, TextError:
             return None
 

@@ -21,7 +21,6 @@ from auditor.collectors.kubernetes.gitops.unread_sources import find_other_sourc
 from auditor.collectors.kubernetes.manifests.clusters import is_policy
 from auditor.collectors.kubernetes.manifests.delivery.delivered_folders import has_known_folder, list_sources
 from auditor.collectors.kubernetes.manifests.kustomize.building import read_environments
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed
 from auditor.model.facts.deliveries import Delivery, DeliveryResult, UnreadRevision
@@ -210,7 +209,7 @@ class Deliveries:
         return [each for each in parents if each is not delivery]
 
     def _is_chart(self, delivery: Decided) -> bool:
-        return has_known_folder(delivery.source, self._context) and exists(delivery.source.folder / CHART)
+        return has_known_folder(delivery.source, self._context) and (delivery.source.folder / CHART).exists()
 
     def list_files(self, delivery: Decided, templates: Iterable[str] = ()) -> set[str]:
         """Return the manifests that a delivery applies to production, and those of the `templates` that are in its chart.

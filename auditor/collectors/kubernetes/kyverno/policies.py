@@ -9,6 +9,7 @@ from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.kyverno.kinds import POLICY
 from auditor.model.place import At
 from auditor.model.record import Remark
+from auditor.readers.text.node_builder import build_node
 from auditor.readers.text.yaml import Node
 
 SPELLINGS = ("audit", "enforce", "Audit", "Enforce")
@@ -165,18 +166,10 @@ def _legacy_attestor(node: Node) -> Iterator[Node]:
     """Return the older attestor fields of v1 (`key`, or `issuer` with `subject` and `roots`) as an attestor set.
     Kyverno ignores them if the entry has attestations."""
     key, issuer = node.get("key"), node.get("issuer")
-    inner: dict[str, Node] = {}
     if next(items(node, "attestations"), None) is not None:
         return
     if key is not None and key.text:
-        inner = {"keys": _map(node, {"publicKeys": key})}
+        yield build_node({"entries": [{"keys": {"publicKeys": key}}]}, node)
     elif issuer is not None and issuer.text:
-        parts = {name: value for name in ("issuer", "subject", "roots") if (value := node.get(name)) is not None}
-        inner = {"keyless": _map(node, parts)}
-    if inner:
-        entries = Node(node.line, node.column, node.pointer, "seq", items=[_map(node, inner)])
-        yield _map(node, {"entries": entries})
-
-
-def _map(node: Node, entries: dict[str, Node]) -> Node:
-    return Node(node.line, node.column, node.pointer, "map", entries=entries)
+        keyless = {name: node.get(name) for name in ("issuer", "subject", "roots")}
+        yield build_node({"entries": [{"keyless": keyless}]}, node)

@@ -7,7 +7,6 @@ from pathlib import Path
 from auditor.analysis.kubernetes import releases
 from auditor.analysis.kubernetes.installation import CHART, HELM_RELEASE, has_helmfile_name, is_helmfile
 from auditor.collectors.kubernetes import updaters
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
 from auditor.readers.folders import walk
 from auditor.readers.text import files
@@ -54,7 +53,7 @@ def installs_policy_chart(data: bytes, path: Path, root: Path) -> bool:
     return any(
         mark in text
         for folder in folders
-        if folder.is_relative_to(root.absolute()) and exists(folder / CHART)
+        if folder.is_relative_to(root.absolute()) and (folder / CHART).exists()
         for text in chart_texts(folder)
         for mark in POLICY_MARKS
     )

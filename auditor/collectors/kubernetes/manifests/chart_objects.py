@@ -22,7 +22,6 @@ from auditor.analysis.kubernetes.releases import Release, releases
 from auditor.collectors.kubernetes import updaters
 from auditor.collectors.kubernetes.manifests.chart_marks import DELIVERY_MARKS, POLICY_MARKS, chart_texts
 from auditor.collectors.kubernetes.manifests.chart_values import Layers, Values
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.collectors.kubernetes.policy_kinds import NAMESPACED, find_kind
 from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import CollectContext
@@ -64,7 +63,7 @@ def chart_folder(release: Release, context: CollectContext, flux: FluxSources = 
         roots[:0] = filter(None, [repository_root(url, release.object, context)])
     for root in roots if release.possible_path else ():
         folder = Path(posixpath.normpath((root.absolute() / release.possible_path.lstrip("/")).as_posix()))
-        if exists(folder if release.path else folder / CHART):
+        if (folder if release.path else folder / CHART).exists():
             return folder
     return None
 
@@ -77,7 +76,7 @@ def rendered_objects(
     If it cannot be rendered, its policies are a gap. If some values are unknown, its objects are uncertain. A folder
     without Chart.yaml contains manifests, which are read separately.
     """
-    if not exists(folder / CHART):
+    if not (folder / CHART).exists():
         return []
     marks = {mark for data in chart_texts(folder) for mark in (*POLICY_MARKS, *DELIVERY_MARKS) if mark in data}
     values_text = json.dumps(values.node.plain()) if values.node.entries else "{}"

@@ -12,7 +12,6 @@ from auditor.analysis.kubernetes.installation import is_helmfile, may_install_co
 from auditor.analysis.kubernetes.names import TESTS, is_kustomization
 from auditor.analysis.kubernetes.objects import ManifestGap, Manifests
 from auditor.collectors.kubernetes.manifests.chart_marks import installs_policy_chart
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.folders import parents_of, walk
 from auditor.readers.git.missing import missing_parts
@@ -91,7 +90,7 @@ def expand(pattern: str, root: Path) -> Iterator[Path]:
     """Return the existing paths that match a pattern. Invalid globs match nothing."""
     path = root / pattern
     if not _GLOB.search(pattern) or not globs.has_pattern(pattern, root):
-        if exists(path) or path.is_symlink():
+        if path.exists() or path.is_symlink():
             yield path
         return
     try:

@@ -25,7 +25,6 @@ from auditor.collectors.kubernetes.manifests.chart_objects import (
 )
 from auditor.collectors.kubernetes.manifests.chart_values import Layers, Values
 from auditor.collectors.kubernetes.manifests.delivery.chart_destinations import list_destinations
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.evidence.context import CollectContext
 from auditor.readers.text.files import Unreadable
 from auditor.readers.text.node_builder import build_node
@@ -107,7 +106,7 @@ def _add_default_rendering(chart: Object, folder: Path, manifests: Manifests, co
 
 def _find_clusters(obj: Object, folder: Path | None, context: CollectContext) -> Clusters:
     """Return the clusters that get the objects of a release, nothing if its `folder` contains no chart."""
-    is_chart = folder is None or exists(folder / CHART)
+    is_chart = folder is None or (folder / CHART).exists()
     return join_clusters(each.clusters for each in list_destinations(obj, context)) if is_chart else frozenset()
 
 
@@ -150,7 +149,7 @@ def _dependency_charts(
     release: Release, folder: Path, layers: Layers, manifests: Manifests
 ) -> list[tuple[str, Release, Values]]:
     """Return the controllers that a chart in a folder installs as dependencies, with their values."""
-    if not exists(folder / CHART):
+    if not (folder / CHART).exists():
         return []
     try:
         chart = layers.file(folder / CHART)
@@ -161,7 +160,7 @@ def _dependency_charts(
         manifests.unread.append(gap)
         return []
     chart_values: list[Layer] = (
-        [("inside", build_node("values.yaml", release.object.node))] if exists(folder / "values.yaml") else []
+        [("inside", build_node("values.yaml", release.object.node))] if (folder / "values.yaml").exists() else []
     )
     dependencies = []
     for dependency, engine, name in controller_dependencies(chart) if chart is not None else ():

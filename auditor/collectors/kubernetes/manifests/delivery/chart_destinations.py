@@ -1,6 +1,5 @@
 """Determines the clusters in which a release installs its chart."""
 
-from os.path import isdir
 from pathlib import Path
 from typing import NamedTuple
 
@@ -31,7 +30,7 @@ def list_destinations(obj: Object, context: CollectContext) -> list[Destination]
             find_clusters(source, obj.clusters),
             source.namespace,
             source,
-            source.folder if source.path and isdir(source.folder) else None,  # noqa: PTH112 - it raises no errors
+            source.folder if source.path and source.folder.is_dir() else None,
         )
         for source in sources
     ] or [Destination(obj.clusters, obj.namespace)]

@@ -1,6 +1,6 @@
 """Finds the folders that Argo CD and Flux apply, and the images, patches and namespaces that they set."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path
 
@@ -16,7 +16,7 @@ from auditor.collectors.kubernetes.read_objects import read_objects
 from auditor.evidence.context import CollectContext
 from auditor.readers.git.remotes import remote_name
 from auditor.readers.text.images import split
-from auditor.readers.text.node_builder import with_source
+from auditor.readers.text.node_builder import build_node, with_source
 from auditor.readers.text.yaml import Node, parse
 
 _ARGO_FIELDS = ("namePrefix", "nameSuffix", "namespace", "patches", "components", "replicas")
@@ -88,12 +88,12 @@ def read_edits(source: AppliedSource) -> Node:
     """Return the changes that Argo CD or Flux makes to the kustomization of a folder."""
     node = source.node
     if source.by.group == FLUX:
-        return _mapping(node, {to: value for key, to in _FLUX_FIELDS.items() if (value := node.get(key)) is not None})
-    kustomize = node.get("kustomize") or _mapping(node, {})
-    fields = {key: value for key in _ARGO_FIELDS if (value := kustomize.get(key)) is not None}
-    if images := [_image_entry(image, fill(image.text, source.parameters)) for image in kustomize.children("images")]:
-        fields["images"] = Node(node.line, node.column, node.pointer, "seq", items=images)
-    return _mapping(node, fields)
+        return build_node({to: node.get(key) for key, to in _FLUX_FIELDS.items()}, node)
+    fields = {key: node.get("kustomize", key) for key in _ARGO_FIELDS}
+    images = [
+        _image_entry(image, fill(image.text, source.parameters)) for image in node.children("kustomize", "images")
+    ]
+    return build_node({**fields, "images": images or None}, node)
 
 
 # upstream: kubernetes-sigs/kustomize kustomize/commands/edit/set/setimage.go, since 5.0
@@ -107,13 +107,4 @@ def _image_entry(at: Node, value: str) -> Node:
         "newTag": tag,
         "digest": digest,
     }
-    fields = {
-        key: Node(at.line, at.column, at.pointer, "str", part, source=at.source)
-        for key, part in parts.items()
-        if part and part != "*"
-    }
-    return _mapping(at, fields)
-
-
-def _mapping(at: Node, fields: Mapping[str, Node]) -> Node:
-    return Node(at.line, at.column, at.pointer, "map", entries=dict(fields), source=at.source)
+    return build_node({key: part for key, part in parts.items() if part not in {"", "*"}}, at)

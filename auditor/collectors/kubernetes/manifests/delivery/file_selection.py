@@ -1,7 +1,6 @@
 """Determines which files Argo CD applies from a folder with plain manifests."""
 
 from functools import cached_property
-from os.path import isfile
 from pathlib import Path
 
 from msgspec import Struct
@@ -93,7 +92,7 @@ def read_selection(source: AppliedSource) -> FileSelection | None:
         fill(node.text_at("directory", key), source.parameters) for key in ("recurse", "include", "exclude")
     )
     is_explicit = recurse.lower() not in _FALSE or include or exclude
-    if not is_explicit and any(map(isfile, (source.folder / name for name in (CHART, *KUSTOMIZATIONS)))):
+    if not is_explicit and any((source.folder / name).is_file() for name in (CHART, *KUSTOMIZATIONS)):
         return None
     return FileSelection(source.repository, source.folder, recurse.lower(), include, exclude, omission)
 

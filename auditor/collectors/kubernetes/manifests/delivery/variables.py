@@ -1,6 +1,7 @@
 """Reads the variables that a Kustomization of Flux defines, inline and in ConfigMaps and Secrets."""
 
 from collections.abc import Iterable
+from functools import cached_property
 from os.path import commonpath
 from pathlib import Path
 
@@ -26,8 +27,6 @@ class VariableSources:
 
     def __init__(self, paths: Iterable[Path], context: CollectContext) -> None:
         self._paths, self._context = paths, context
-        self._objects: _Objects | None = None
-        self._other_files: list[Path] | None = None
 
     # upstream: fluxcd/pkg kustomize/kustomize_varsub.go, since 1.0
     def variables(self, kustomization: Object) -> Variables | None:
@@ -52,10 +51,8 @@ class VariableSources:
         Clusters often have objects of the same name. The nearest one in the same folder or above counts. If several are
         equally near, only equal values are known.
         """
-        if self._objects is None:
-            self._objects = self._read(self._paths, b"")
         if (kind, name) not in self._objects:
-            self._objects[kind, name] = self._read(self._files_elsewhere(), name.encode()).get((kind, name), [])
+            self._objects[kind, name] = self._read(self._other_files, name.encode()).get((kind, name), [])
         candidates = self._objects[kind, name]
         own_path = self._context.root / kustomization.document.uri
         distances = [len(commonpath([own_path.parent, path.parent])) for path, _ in candidates]
@@ -71,16 +68,16 @@ class VariableSources:
             }
         return values if nearest else None
 
-    def _files_elsewhere(self) -> list[Path]:
-        """Return the other YAML files of the repository."""
-        if self._other_files is None:
-            known = {path.absolute() for path in self._paths}
-            self._other_files = [
-                path
-                for path in walk(self._context.root)
-                if isinstance(path, Path) and path.suffix in {".yaml", ".yml"} and path.absolute() not in known
-            ]
-        return self._other_files
+    @cached_property
+    def _objects(self) -> _Objects:
+        return self._read(self._paths, b"")
+
+    @cached_property
+    def _other_files(self) -> list[Path]:
+        """The other YAML files of the repository."""
+        known = {path.absolute() for path in self._paths}
+        paths = (path for path in walk(self._context.root) if isinstance(path, Path))
+        return [path for path in paths if path.suffix in {".yaml", ".yml"} and path.absolute() not in known]
 
     def _read(self, paths: Iterable[Path], name: bytes) -> _Objects:
         """Return the objects in these files. Files that do not contain `name` are ignored."""

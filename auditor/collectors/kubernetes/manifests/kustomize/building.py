@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Iterator
 from functools import cache
-from os.path import isfile, normpath
+from os.path import normpath
 from pathlib import Path
 
 from msgspec import UNSET, Struct
@@ -15,7 +15,6 @@ from auditor.analysis.kubernetes.names import KUSTOMIZATIONS, is_kustomization, 
 from auditor.analysis.kubernetes.objects import ManifestGap, Manifests, Object, SourcePosition
 from auditor.collectors.kubernetes.manifests.kustomize import changes, generated_objects
 from auditor.collectors.kubernetes.manifests.kustomize import kustomization as kustomize
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import exists
 from auditor.collectors.kubernetes.manifests.unread_file import (
     facts_hidden_by_file,
     facts_hidden_by_text,
@@ -225,7 +224,7 @@ class Build(Struct, dict=True):
         manifest_gap = (
             self.found.unread[-1] if any(mark in text.lower() for mark in _ADDING) else self.found.unread.pop()
         )
-        pending = [folder for word in possible_paths(text) if exists(folder := Path(normpath(path.parent / word)))]
+        pending = [folder for word in possible_paths(text) if (folder := Path(normpath(path.parent / word))).exists()]
         while pending:
             folder = pending.pop()
             if folder not in self.lost and folder != path.parent:
@@ -344,6 +343,6 @@ class Build(Struct, dict=True):
 
 def kustomization_of(folder: Path) -> Path | None:
     """Return the kustomization in a folder, None if there is none."""
-    if isfile(folder):  # noqa: PTH113 - most entries of kustomizations are files
+    if folder.is_file():  # most entries of kustomizations are files
         return None
     return next((path for name in KUSTOMIZATIONS if (path := folder / name).is_file()), None)

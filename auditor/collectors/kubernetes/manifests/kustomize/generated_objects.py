@@ -10,7 +10,7 @@ from auditor.analysis.kubernetes.names import nodes
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.engines import configures_controller
 from auditor.collectors.kubernetes.manifests.kustomize.changes import Change
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import ListedFiles, exists, join
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import ListedFiles, join
 from auditor.collectors.kubernetes.manifests.kustomize.selecting import Target
 from auditor.collectors.kubernetes.manifests.unread_file import facts_hidden_by_text
 from auditor.collectors.kubernetes.policy_kinds import CONTROLLER_GROUPS
@@ -59,7 +59,9 @@ def read_generators(node: Node, files: ListedFiles) -> Iterator[Change | Node]:
         else:
             hides = _facts_hidden_by_chart(chart, node.text_at("helmGlobals", "chartHome"), files)
             reason = "the kustomization renders a chart"
-            missing = [name for name in _list_values(chart) if "://" not in name and not exists(join(files.path, name))]
+            missing = [
+                name for name in _list_values(chart) if "://" not in name and not join(files.path, name).exists()
+            ]
             yield Change(
                 f"{reason} with {missing[0]}, which does not exist" if missing else reason,
                 chart.line,
@@ -95,7 +97,7 @@ def _facts_hidden_by_encrypted_file(path: Path, files: ListedFiles) -> frozenset
     try:
         data = text_files.read(path, root=files.context.root)
     except text_files.Unreadable:
-        return None if exists(path) else frozenset()
+        return None if path.exists() else frozenset()
     if _ENCRYPTED_KIND.search(data):
         return None if _SPEC.search(data) else frozenset()
     kinds = set(re.findall(rb"^kind:[ \t\"']*(\w+)", data, re.MULTILINE))
@@ -121,7 +123,7 @@ def _facts_hidden_by_chart(chart: Node, home: str, files: ListedFiles) -> frozen
         is_first_party = owner_of(files.path, files.context) in repository.lower()
         return None if is_first_party or SUGGESTS_POLICIES.search(f"{name} {repository}") else frozenset()
     folder = join(files.path, f"{chart.text_at('chartHome') or home or 'charts'}/{name}")
-    if not exists(folder / CHART) or not folder.resolve().is_relative_to(files.context.root.resolve()):
+    if not (folder / CHART).exists() or not folder.resolve().is_relative_to(files.context.root.resolve()):
         return None
     hidden = frozenset[str]()
     for path in walk(folder):

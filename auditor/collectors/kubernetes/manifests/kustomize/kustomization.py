@@ -13,7 +13,7 @@ from auditor.collectors.kubernetes.manifests.kustomize.generated_objects import 
     owner_of,
     read_generators,
 )
-from auditor.collectors.kubernetes.manifests.kustomize.listed_files import ListedFiles, exists, join
+from auditor.collectors.kubernetes.manifests.kustomize.listed_files import ListedFiles, join
 from auditor.collectors.kubernetes.manifests.kustomize.patches import SCHEMA
 from auditor.collectors.kubernetes.manifests.kustomize.transforming import read_changes
 from auditor.evidence.context import CollectContext
@@ -108,7 +108,7 @@ def _local_paths(
         if remote:
             unrelated = not is_related and _is_unrelated(item.text, path, context)
             kustomization.changes.append(unknown(f"the kustomization fetches {item.text}", unrelated=unrelated))
-        elif not exists(target):
+        elif not target.exists():
             reason = f"the kustomization lists {item.text}, which does not exist"
             kustomization.changes.append(unknown(reason, lists_missing_path=True))
         elif not is_inside(target, context.root):

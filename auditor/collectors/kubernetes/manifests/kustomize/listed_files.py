@@ -25,11 +25,6 @@ class ListedFiles:
         self.inputs: set[Path] = set()
         """Files that generators and transformers read."""
 
-    def read_all(self, entries: Node | None) -> Iterator[Node]:
-        """Yield the documents of each entry in a list."""
-        for entry in entries.children() if entries is not None else ():
-            yield from self.read(entry)
-
     def read(self, entry: Node) -> Iterator[Node]:
         """Yield the documents of an entry: inline, in a file, or in the files that a kustomization in a folder lists."""
         if "\n" in entry.text:
@@ -40,7 +35,7 @@ class ListedFiles:
                 yield _empty_mapping(entry)
             return
         target = join(self.path, entry.text)
-        kustomization = next((target / name for name in KUSTOMIZATIONS if exists(target / name)), None)
+        kustomization = next((target / name for name in KUSTOMIZATIONS if (target / name).exists()), None)
         if kustomization is None:
             yield from self._read_file(target, entry)
             return
@@ -62,14 +57,6 @@ class ListedFiles:
 
 def _empty_mapping(at: Node) -> Node:
     return Node(at.line, at.column, "", "map", entries={})
-
-
-def exists(path: Path) -> bool:
-    """Return whether a path exists. Invalid paths do not."""
-    try:
-        return path.exists()
-    except OSError, ValueError:
-        return False
 
 
 def join(path: Path, name: str) -> Path:
