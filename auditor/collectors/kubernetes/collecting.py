@@ -112,8 +112,7 @@ def _people_facts(cluster: str, context: CollectContext, manifests: Manifests) -
                 yield manifest_gap.gap("deployer", cluster)
     yield from ask_about_roles(cluster, manifests, context)
     if manifests.uncertain_rights or any(obj.group == RBAC for obj in manifests.objects):
-        from auditor.collectors.kubernetes.people.administrators import find_administering_deployers
-        from auditor.collectors.kubernetes.people.facts import people_in_manifests
+        from auditor.collectors.kubernetes.people.facts import find_administering_deployers, people_in_manifests
 
         yield from people_in_manifests(cluster, context.scope, manifests)
         yield from find_administering_deployers(cluster, context.scope, manifests)

@@ -10,12 +10,11 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.objects import Manifests, Object, doubt_gap
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission import applied
-from auditor.collectors.kubernetes.admission.deployments import Deployments
 from auditor.collectors.kubernetes.admission.exemptions import PossibleExemption, exemptions_with_doubt
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, YES, Applicability
 from auditor.collectors.kubernetes.admission.facts import doubt_sentence
 from auditor.collectors.kubernetes.admission.match_constraints import validating_rule
-from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT, OPERATIONS, GroupVersionKind
+from auditor.collectors.kubernetes.admission.requests import DEPLOYMENT, OPERATIONS, Deployments, GroupVersionKind
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.builtin.kinds import VALIDATING_ADMISSION_POLICY

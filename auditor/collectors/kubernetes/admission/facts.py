@@ -2,9 +2,9 @@
 value."""
 
 from collections.abc import Iterator, Sequence
-from typing import Any, Literal, Protocol, cast
+from typing import Any, Literal, cast
 
-from msgspec import UNSET, UnsetType
+from msgspec import UNSET, Struct, UnsetType
 
 from auditor.analysis.kubernetes.objects import Object, doubt_gap
 from auditor.analysis.vocabulary.controllers import ENGINES
@@ -29,16 +29,17 @@ def doubt_sentence(doubts: Sequence[str]) -> str:
     return sentence(doubts[0] if doubts else "the result depends on evidence that is missing")
 
 
-class AnyPolicy(Protocol):
+class AnyPolicy(Struct, frozen=True):
     """A policy of any admission controller."""
 
-    @property
-    def id(self) -> str: ...
+    object: Object
+    id: str
 
-    @property
-    def object(self) -> Object: ...
+    def at(self, node: Node | None = None) -> At:
+        return self.object.at(node)
 
-    def at(self, node: Node | None = None) -> At: ...
+    def spec(self, *path: str) -> Node | None:
+        return self.object.node.get("spec", *path)
 
 
 Failure = tuple[Literal["Fail", "Ignore"] | None, str]

@@ -7,7 +7,6 @@ known of the Deployments in question. All others are assumed to be true for some
 from collections.abc import Callable, Iterable
 from typing import Any
 
-from auditor.collectors.kubernetes.admission.deployments import Deployments
 from auditor.collectors.kubernetes.admission.exemptions import Takes
 from auditor.collectors.kubernetes.admission.extent import (
     ALWAYS,
@@ -20,7 +19,7 @@ from auditor.collectors.kubernetes.admission.extent import (
     none_of,
     sometimes,
 )
-from auditor.collectors.kubernetes.admission.requests import POD, GroupVersionKind
+from auditor.collectors.kubernetes.admission.requests import POD, Deployments, GroupVersionKind
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.model.place import At
 from auditor.readers.text.cel import VARIES, CelError, Term, evaluate, parse

@@ -21,7 +21,7 @@ from auditor.collectors.kubernetes.admission.extent import (
 )
 from auditor.collectors.kubernetes.admission.match_conditions import meets_conditions
 from auditor.collectors.kubernetes.admission.refusals import object_defects
-from auditor.collectors.kubernetes.admission.requests import GroupVersionKind
+from auditor.collectors.kubernetes.admission.requests import GroupVersionKind, matches_resource
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selectors import (
     NamespaceView,
@@ -99,10 +99,8 @@ def selected_objects(constraints: Node, view: NamespaceView, obj: Object, noun: 
 
 def _rule(node: Node, operation: str, gvk: GroupVersionKind, obj: Object) -> Applicability:
     at, plural = obj.at(node), f"{gvk.kind.lower()}s"
-    groups, versions, resources, operations = (
-        set(node.texts_at(key)) for key in ("apiGroups", "apiVersions", "resources", "operations")
-    )
-    if not ({plural, "*", "*/*"} & resources and {gvk.group, "*"} & groups and {gvk.version, "*"} & versions):
+    resources, operations = set(node.texts_at("resources")), set(node.texts_at("operations"))
+    if not matches_resource(node, gvk.group, gvk.version, plural):
         return never(f"it matches {', '.join(sorted(resources)) or 'nothing'}, not {gvk.kind}s", at, other_kind=True)
     if not {operation, "*"} & operations:
         return never(f"it matches {', '.join(sorted(operations)) or 'no operation'}, not {operation}", at)

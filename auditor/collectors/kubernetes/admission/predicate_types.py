@@ -2,12 +2,9 @@
 
 import re
 
+from auditor.collectors.kubernetes.admission.builders import PATHS
 from auditor.model.facts.attestations import Predicate
 
-TYPES: dict[str, Predicate] = {
-    "https://slsa.dev/provenance/v1": "provenance",
-    "https://slsa.dev/provenance/v0.2": "provenance",
-}
 _SBOM = re.compile(r"^https://(cyclonedx\.org/bom(/v1\.[0-9]{1,2})?|spdx\.dev/Document(/v[0-9.]{1,5})?)$")
 # Probable category of unknown types.
 _MEANT: tuple[tuple[re.Pattern[str], Predicate], ...] = (
@@ -21,8 +18,8 @@ def categorize(predicate_type: str) -> tuple[Predicate, str]:
     """Return (category of a predicate type, reason why no attestation has this type or "")."""
     if _SBOM.match(predicate_type):
         return "sbom", ""
-    if predicate_type in TYPES:
-        return TYPES[predicate_type], ""
+    if predicate_type in PATHS:
+        return "provenance", ""
     if _VERIFICATION_SUMMARY.match(predicate_type):
         return "other", ""
     for pattern, predicate in _MEANT:

@@ -6,8 +6,8 @@ from typing import TypeGuard
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.collectors.kubernetes.admission.deployments import Deployments
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES, YES, Applicability, Reason
+from auditor.collectors.kubernetes.admission.requests import Deployments
 from auditor.collectors.kubernetes.patterns.automata import (
     STAR,
     Chars,

@@ -25,7 +25,7 @@ from auditor.collectors.kubernetes.admission.extent import (
     uncertain,
 )
 from auditor.collectors.kubernetes.admission.facts import admission_policy, attestor_fact, verify_rule
-from auditor.collectors.kubernetes.admission.requests import DEBUGGING
+from auditor.collectors.kubernetes.admission.requests import DEBUGGING, matches_resource
 from auditor.collectors.kubernetes.admission.rules import AdmissionRule, Claim
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView
 from auditor.collectors.kubernetes.admission.webhooks import MOST_SECONDS, label_exemption
@@ -226,18 +226,9 @@ class Connaisseur:
 
 
 def _matches_resource(rules: list[Node], group: str, resource: str, operation: str) -> bool:
-    """Return whether the rules of a webhook match a resource. `*` matches all resources, `pods/*` all subresources of
-    Pods, and `*/*` everything."""
-    kind, _, part = resource.partition("/")
-    names = {resource, "*/*", f"{kind}/*", f"*/{part}"} if part else {resource, "*", "*/*"}
-
-    return any(
-        names & {*rule.texts_at("resources")}
-        and {group, "*"} & {item.text for item in rule.children("apiGroups")}
-        and {"v1", "*"} & {*rule.texts_at("apiVersions")}
-        and {operation, "*"} & {*rule.texts_at("operations")}
-        for rule in rules
-    )
+    """Return whether the rules of a webhook match an operation on a resource."""
+    matching = (rule for rule in rules if matches_resource(rule, group, "v1", resource))
+    return any({operation, "*"} & {*rule.texts_at("operations")} for rule in matching)
 
 
 def _entry(configuration: Configuration, rule: Rule) -> VerifyEntry:

@@ -10,9 +10,9 @@ from auditor.collectors.kubernetes.admission.attestors import (
     TrustedAttestor,
     attestor_in_kms,
     attestors_in_secret,
+    attestors_in_text,
 )
 from auditor.collectors.kubernetes.admission.identities import make_identity, split_identity
-from auditor.collectors.kubernetes.admission.keys import read_keys
 from auditor.collectors.kubernetes.connaisseur.configuration import Rule
 from auditor.model.facts.kubernetes import SignerGroup
 from auditor.readers.text.yaml import Node
@@ -73,8 +73,7 @@ def _root(root: Node, rule: Rule, lookup: KeyLookup) -> TrustedAttestor:
         return attestors_in_secret(base, namespace, name, lookup)[0]
     if "://" in reference[:20]:
         return attestor_in_kms(base, reference)
-    key = read_keys(reference)[0]
-    return replace(base, key=key, key_state=key.state)
+    return attestors_in_text(base, reference)[0]
 
 
 def _number(node: Node | None) -> int:

@@ -6,11 +6,11 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
+from auditor.collectors.kubernetes.admission.facts import AnyPolicy
 from auditor.collectors.kubernetes.object_ids import claim_id
 from auditor.collectors.kubernetes.patterns.automata import TooComplex
 from auditor.collectors.kubernetes.patterns.globs import expand
 from auditor.model.ids import join_id
-from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node, text_of
 from auditor.words import clip
@@ -39,19 +39,11 @@ class Rule(Struct, frozen=True):
         return value if value is not None and not value.is_null else None
 
 
-class Configuration(Struct, frozen=True):
-    """A configuration of Connaisseur."""
+class Configuration(AnyPolicy, frozen=True):
+    """A configuration of Connaisseur. Its object is a ConfigMap, or the values of the chart."""
 
-    object: Object
-    """ConfigMap, or values of the chart."""
-    id: str
-    root: Node
-    """Mapping that contains the validators and rules."""
-    rules: list[Rule] = []
-    defects: list[Remark] = []
-
-    def at(self, node: Node | None = None) -> At:
-        return self.object.at(node)
+    rules: list[Rule]
+    defects: list[Remark]
 
 
 def read_configuration(obj: Object, identity: str, root: Node, *, complete: bool) -> Configuration:
@@ -59,19 +51,17 @@ def read_configuration(obj: Object, identity: str, root: Node, *, complete: bool
 
     `complete`: whether `root` is the complete configuration, so that unknown keys are defects.
     """
-    configuration = Configuration(obj, identity, root)
     reader = Reader(obj.document)
     validators = {name.text: v for v in items(root, "validators") if (name := v.get("name")) is not None}
     used: set[str] = set()
-    configuration.rules.extend(_rule(node, identity, validators, used) for node in items(root, "policy"))
+    rules = [_rule(node, identity, validators, used) for node in items(root, "policy")]
     for message, node in (
         *_configuration_defects(root, complete=complete),
         *(defect for v in validators.values() for defect in _validator_defects(v)),
     ):
-        reader.defects.append(Remark(message=message, at=configuration.at(node)))
+        reader.defect(message, node)
     reader.check_keys(root)
-    configuration.defects.extend(reader.defects)
-    return configuration
+    return Configuration(obj, identity, rules, reader.defects)
 
 
 def _rule(node: Node, identity: str, validators: dict[str, Node], used_ids: set[str]) -> Rule:

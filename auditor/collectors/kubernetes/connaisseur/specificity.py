@@ -16,7 +16,6 @@ class Rules:
     """
 
     def __init__(self, patterns: list[str]) -> None:
-        self.patterns = patterns
         self.parts = [pattern.split("/") for pattern in patterns]
         self.references: list[list[Token]] = []
         self._of_rule: list[int] = []

@@ -1,7 +1,6 @@
 """Creates the facts of Kyverno's policies and rules."""
 
 from collections.abc import Iterator
-from typing import Any
 
 from auditor.analysis.vocabulary.controllers import KYVERNO
 from auditor.collectors import Yielded
@@ -25,7 +24,9 @@ def policy_fact(
     policy: Policy | ImagePolicy, *, verifies: bool, reaches: Applicability, defects: list[Remark], kyverno: Kyverno
 ) -> Iterator[Yielded]:
     """Return the fact and gaps of a policy."""
-    at = policy.object.at(_failure_node(policy) or policy.object.node.get("spec"))
+    at = policy.at(
+        policy.spec("webhookConfiguration", "failurePolicy") or policy.spec("failurePolicy") or policy.spec()
+    )
     failure = failure_policy(policy.failure_policy, kyverno)
     yield from admission_policy(
         policy,
@@ -39,11 +40,6 @@ def policy_fact(
         defects=defects,
         ignore_set_by=ignore_set_by(policy.failure_policy, kyverno),
     )
-
-
-def _failure_node(policy: Policy | ImagePolicy) -> Any:
-    node = policy.object.node
-    return node.get("spec", "webhookConfiguration", "failurePolicy") or node.get("spec", "failurePolicy")
 
 
 def rule_fact(policy: Policy, rule: Rule, identity: str, reaches: Applicability, kyverno: Kyverno) -> Iterator[Yielded]:

@@ -18,7 +18,6 @@ from auditor.collectors.kubernetes.admission.rules import AdmissionRule
 from auditor.collectors.kubernetes.admission.selections import name_conditions, name_selector
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, is_selective, match_labels, match_names
 from auditor.collectors.kubernetes.admission.webhooks import some_requests
-from auditor.collectors.kubernetes.engines import KYVERNO_WEBHOOKS
 from auditor.collectors.kubernetes.kyverno.controller import parse_json
 from auditor.collectors.kubernetes.kyverno.installation import Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import IMAGE_POLICIES, RULE_POLICIES, WEBHOOK_PREFIXES
@@ -192,8 +191,6 @@ def webhook_exemptions(
 ) -> Iterator[PossibleExemption]:
     """Return the exemptions in Kyverno's webhook configurations, except those that Kyverno copies from its
     ConfigMap."""
-    if obj.name not in KYVERNO_WEBHOOKS:
-        return
     copied = _copied_values(kyverno)
     for webhook in items(obj.node, "webhooks"):
         entries = {key: value for key, value in webhook.pairs() if _to_data(value) not in copied.get(key, ())}

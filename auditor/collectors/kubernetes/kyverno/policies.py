@@ -1,13 +1,14 @@
 """Kyverno's ClusterPolicy and Policy with the defaults of the API server (`kyverno.io/v1`, read at v1.19)."""
 
 from collections.abc import Iterator
+from functools import partial
 
 from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
+from auditor.collectors.kubernetes.admission.facts import AnyPolicy
 from auditor.collectors.kubernetes.kyverno.kinds import POLICY
-from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.node_builder import build_node
 from auditor.readers.text.yaml import Node
@@ -64,11 +65,9 @@ class Rule(Struct, frozen=True):
     overrides: list[Override] = []
 
 
-class Policy(Struct, frozen=True):
+class Policy(AnyPolicy, frozen=True):
     """A ClusterPolicy or Policy."""
 
-    object: Object
-    id: str
     namespace: str
     """"" for a ClusterPolicy."""
     action: str
@@ -82,21 +81,18 @@ class Policy(Struct, frozen=True):
     conditions: list[Node]
     defects: list[Remark]
 
-    def at(self, node: Node | None = None) -> At:
-        return self.object.at(node)
-
 
 def read_policy(obj: Object, identity: str) -> Policy:
     """Return a ClusterPolicy or Policy with its defaults and defects. `identity`: ID of its fact."""
     reader = Reader(obj.document)
     spec = obj.node.get("spec")
-    webhook = spec.get("webhookConfiguration") if spec is not None else None
-    get = spec.get if spec is not None else lambda *_: None
+    get = partial(obj.node.get, "spec")
+    webhook = get("webhookConfiguration")
     failure = reader.choice(get("failurePolicy"), ("Ignore", "Fail"))
-    of_webhook = reader.choice(webhook.get("failurePolicy") if webhook else None, ("Ignore", "Fail"))
+    of_webhook = reader.choice(get("webhookConfiguration", "failurePolicy"), ("Ignore", "Fail"))
     if failure and of_webhook and webhook is not None:
         reader.defect("`failurePolicy` is set in both `spec` and `webhookConfiguration`", webhook)
-    timeout = (webhook.get("timeoutSeconds") if webhook else None) or get("webhookTimeoutSeconds")
+    timeout = get("webhookConfiguration", "timeoutSeconds") or get("webhookTimeoutSeconds")
     policy = Policy(
         object=obj,
         id=identity,

@@ -32,15 +32,14 @@ def preconditions(
     if node.items is not None:
         return all_of(_condition(c, view, operation, location_of, kind) for c in node.children())
     parts = []
-    any_node, all_node = node.get("any"), node.get("all")
+    any_node = node.get("any")
     if any_node is not None and any_node.items is not None:  # an empty list is never met
         parts.append(
             never("an `any` list is empty and therefore never met", location_of(any_node))
             if not any_node.items
             else any_of([_condition(c, view, operation, location_of, kind) for c in any_node.children()])
         )
-    if all_node is not None:
-        parts.append(all_of(_condition(c, view, operation, location_of, kind) for c in all_node.children()))
+    parts += [_condition(c, view, operation, location_of, kind) for c in node.children("all")]
     return all_of(parts)
 
 

@@ -1,9 +1,9 @@
 """Creates the facts for attestations that Kyverno's policies require."""
 
 from collections.abc import Iterable, Iterator
-from typing import Any
 
 from msgspec import UNSET
+from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import doubt_gap
 from auditor.analysis.kubernetes.values import items
@@ -12,12 +12,13 @@ from auditor.collectors.kubernetes.admission.builders import PATHS, common_build
 from auditor.collectors.kubernetes.admission.extent import Applicability
 from auditor.collectors.kubernetes.admission.facts import doubt_sentence, reaches_production_pods
 from auditor.collectors.kubernetes.kyverno.attestations import EntryAttestation, PolicyAttestation, rule_attestations
-from auditor.collectors.kubernetes.kyverno.builders import accepted_builders
+from auditor.collectors.kubernetes.kyverno.builders import ANY_BUILDER, AcceptedBuilders, accepted_builders
 from auditor.collectors.kubernetes.kyverno.image_policies.filters import includes_all_images, includes_filter
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import CATEGORIES
 from auditor.collectors.kubernetes.kyverno.policies import Policy, Rule
 from auditor.model.facts.attestations import RequiredAttestation
+from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
 
@@ -27,29 +28,14 @@ def requirements(policy: Policy, rule: Rule, part: str, reaches: Applicability) 
     variables = {name.text for context in items(rule.node, "context") if (name := context.get("name")) is not None}
     for attestation in rule_attestations(rule):
         accepted = accepted_builders(attestation.node, attestation.type, variables)
-        builders: list[str] | None = sorted(accepted.ids) if accepted.ids is not None else []
-        remarks, unsure = accepted.remarks, accepted.unsure
-        if not builders and not unsure and _may_have_conditions(attestation):
-            unsure = "`validate` in the same entry may also restrict the builder, and `auditor` does not evaluate it"
         if attestation.predicate != "provenance" or attestation.error:
-            builders, remarks, unsure = [], (), ""
-        yield from _fact(
-            policy,
-            f"{part}/attestation {attestation.number}",
-            reaches,
-            unsure,
-            policy=policy.id,
-            rule=part,
-            predicate="other" if attestation.error else attestation.predicate,
-            predicate_type=attestation.type,
-            references=None
-            if any("{{" in text for text in attestation.entry.references)
-            else attestation.entry.references,
-            builders=None if unsure else builders,
-            pins=_remarks(policy, remarks),
-            defects=_remarks(policy, accepted.never),
-            at=policy.at(attestation.at),
-        )
+            accepted = AcceptedBuilders(never=accepted.never)
+        elif not accepted.ids and not accepted.unsure and _may_have_conditions(attestation):
+            unsure = "`validate` in the same entry may also restrict the builder, and `auditor` does not evaluate it"
+            accepted = replace(accepted, unsure=unsure)
+        written = attestation.entry.references
+        references = None if any("{{" in text for text in written) else written
+        yield from _list_facts(policy, part, reaches, attestation, references, accepted, policy.at(attestation.at))
 
 
 def _may_have_conditions(attestation: EntryAttestation) -> bool:
@@ -60,34 +46,15 @@ def _may_have_conditions(attestation: EntryAttestation) -> bool:
 
 def image_requirements(policy: ImagePolicy, part: str, reaches: Applicability) -> Iterator[Yielded]:
     """Return the facts for an ImageValidatingPolicy."""
+    references = None if policy.by_expression is not None else policy.references or ["*"]
     for attestation in policy.attestations:
-        builders, remarks, defects, unsure = (
-            _required_builders(policy, attestation)
-            if attestation.predicate == "provenance" and not attestation.error
-            else ([], [], [], "")
-        )
-        yield from _fact(
-            policy,
-            f"{part}/attestation {attestation.number}",
-            reaches,
-            unsure,
-            policy=policy.id,
-            rule=part,
-            predicate="other" if attestation.error else attestation.predicate,
-            predicate_type=attestation.type,
-            references=None if policy.by_expression is not None else policy.references or ["*"],
-            builders=builders,
-            pins=_remarks(policy, remarks),
-            defects=_remarks(policy, defects),
-            at=policy.at(attestation.node),
-        )
+        is_provenance = attestation.predicate == "provenance" and not attestation.error
+        accepted = _required_builders(policy, attestation) if is_provenance else ANY_BUILDER
+        yield from _list_facts(policy, part, reaches, attestation, references, accepted, policy.at(attestation.node))
 
 
-def _required_builders(
-    policy: ImagePolicy, attestation: PolicyAttestation
-) -> tuple[list[str] | None, list[tuple[str, Node]], list[tuple[str, Node]], str]:
-    """Return (builders, remarks, defects, reason if unknown) for an attestation. A builder counts if validations
-    require it for every kind of container."""
+def _required_builders(policy: ImagePolicy, attestation: PolicyAttestation) -> AcceptedBuilders:
+    """Return the builders that validations require of an attestation for every kind of container."""
     where = policy.spec("validations") or policy.object.node
     path = tuple(PATHS.get(attestation.type, "").split("."))
     right = path if attestation.form == "referrer" else ("predicate", *path)
@@ -125,31 +92,50 @@ def _required_builders(
     if not ids or missing:
         if policy.payloads_unclear:
             reason = "a validation reads the attestation with an expression that `auditor` does not support"
-            return None, [], defects, reason
+            return AcceptedBuilders(unsure=reason, never=tuple(defects))
         if any(p.begins is None for p in comparing):
-            return None, [], defects, "the filter that selects the images to check is not supported by `auditor`"
+            reason = "the filter that selects the images to check is not supported by `auditor`"
+            return AcceptedBuilders(unsure=reason, never=tuple(defects))
         remarks = [(f"no validation checks the builder ID for {', '.join(missing)}", where)] if ids else []
         remarks += [(f"a validation accepts each builder that matches `{text}`", where) for text in wide.values()]
-        return [], remarks, defects, ""
-    return sorted(set.union(*ids)), [], defects, ""
+        return AcceptedBuilders(remarks=tuple(remarks), never=tuple(defects))
+    return AcceptedBuilders(frozenset().union(*ids), never=tuple(defects))
 
 
-def _remarks(policy: Policy | ImagePolicy, messages: Iterable[tuple[str, Node]]) -> list[Remark]:
-    return list(dict.fromkeys(Remark(message=message, at=policy.at(node)) for message, node in messages))
-
-
-def _fact(
-    of: Policy | ImagePolicy, identity: str, reaches: Applicability, unsure: str, /, **fields: Any
+def _list_facts(
+    policy: Policy | ImagePolicy,
+    part: str,
+    reaches: Applicability,
+    attestation: EntryAttestation | PolicyAttestation,
+    references: list[str] | None,
+    accepted: AcceptedBuilders,
+    at: At,
 ) -> Iterator[Yielded]:
-    source = of.object.document.source
-    reaches_production = reaches_production_pods(reaches)
+    """Return the fact and gaps of one attestation. `references`: the verified images, None if they are unknown."""
+
+    def locate(messages: Iterable[tuple[str, Node]]) -> list[Remark]:
+        return list(dict.fromkeys(Remark(message=message, at=policy.at(node)) for message, node in messages))
+
+    identity, obj = f"{part}/attestation {attestation.number}", policy.object
+    fact = RequiredAttestation(
+        at=at,
+        policy=policy.id,
+        rule=part,
+        predicate="other" if attestation.error else attestation.predicate,
+        predicate_type=attestation.type,
+        references=references,
+        builders=None if accepted.unsure else sorted(accepted.ids or ()),
+        pins=locate(accepted.remarks),
+        defects=locate(accepted.never),
+        reaches_production=reaches_production_pods(reaches),
+    )
     for name, value, reason, hint in (
-        ("reaches_production", reaches_production, doubt_sentence(reaches.doubts), of.object.hint),
-        ("builders", fields["builders"], unsure, ""),
-        ("references", fields["references"], "a variable or an expression selects which images are verified", ""),
+        ("reaches_production", fact.reaches_production, doubt_sentence(reaches.doubts), obj.hint),
+        ("builders", fact.builders, accepted.unsure, ""),
+        ("references", references, "a variable or an expression selects which images are verified", ""),
     ):
         if value is None:
-            kind, line = f"required_attestation.{name}", fields["at"].line
-            hint_type = of.object.hint_type if hint else UNSET
-            yield doubt_gap(kind, identity, reason, source=source, line=line, hint=hint, hint_type=hint_type)
-    yield identity, RequiredAttestation(reaches_production=reaches_production, **fields)
+            kind, source = f"required_attestation.{name}", obj.document.source
+            hint_type = obj.hint_type if hint else UNSET
+            yield doubt_gap(kind, identity, reason, source=source, line=at.line, hint=hint, hint_type=hint_type)
+    yield identity, fact

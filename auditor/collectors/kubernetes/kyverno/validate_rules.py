@@ -1,7 +1,8 @@
 """Kyverno's `validate` rules and ValidatingPolicies, as far as they reject every object of a kind."""
 
 import re
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+from functools import partial
 
 from msgspec.structs import replace
 
@@ -55,40 +56,30 @@ def validate_rules(
             at=policy.at(rule.node),
             claims=[],
             tape=COMPLETED,
-            applies_to=_sees(policy, rule, gvk),
-            rejects=_denies(policy, rule, kyverno, others_select_labels=others_select_labels),
+            applies_to=partial(_sees, policy, rule, gvk),
+            rejects=partial(_denies, policy, rule, kyverno, others_select_labels=others_select_labels),
             policy_defects=refused,
         )
 
 
-def _sees(policy: Policy, rule: Rule, gvk: GroupVersionKind) -> Callable[[NamespaceView, str], Applicability]:
-    def sees(view: NamespaceView, operation: str) -> Applicability:
-        validate = rule.validate or rule.node
-        conditions = [
-            rule_applies(policy, rule, view, operation, gvk),
-            _rejects_all(validate, view, operation, policy.at, gvk),
-        ]
-        admission = policy.object.node.get("spec", "admission")
-        if admission is not None and admission.text.lower() in {"false", "no", "off"}:
-            conditions.append(
-                never("its `spec.admission` is false, so it does not apply at admission", policy.at(admission))
-            )
-        return all_of(conditions)
-
-    return sees
+def _sees(policy: Policy, rule: Rule, gvk: GroupVersionKind, view: NamespaceView, operation: str) -> Applicability:
+    conditions = [
+        rule_applies(policy, rule, view, operation, gvk),
+        _rejects_all(rule.validate or rule.node, view, operation, policy.at, gvk),
+    ]
+    admission = policy.spec("admission")
+    if admission is not None and admission.text.lower() in {"false", "no", "off"}:
+        reason = "its `spec.admission` is false, so it does not apply at admission"
+        conditions.append(never(reason, policy.at(admission)))
+    return all_of(conditions)
 
 
 def _denies(
-    policy: Policy, rule: Rule, kyverno: Kyverno, *, others_select_labels: bool
-) -> Callable[[NamespaceView, bool], Applicability]:
-    available = _rejects_if_unavailable(policy.failure_policy, kyverno, policy.at(rule.node))
-
-    def denies(view: NamespaceView, modern: bool) -> Applicability:
-        version = release(kyverno.version_text, modern=modern)
-        rejects = validate_rule_rejects(policy, rule, view, version, others_select_labels=others_select_labels)
-        return all_of([rejects, available])
-
-    return denies
+    policy: Policy, rule: Rule, kyverno: Kyverno, view: NamespaceView, modern: bool, *, others_select_labels: bool
+) -> Applicability:
+    version = release(kyverno.version_text, modern=modern)
+    rejects = validate_rule_rejects(policy, rule, view, version, others_select_labels=others_select_labels)
+    return all_of([rejects, _rejects_if_unavailable(policy.failure_policy, kyverno, policy.at(rule.node))])
 
 
 def _rejects_if_unavailable(policy_setting: str, kyverno: Kyverno, at: At) -> Applicability:

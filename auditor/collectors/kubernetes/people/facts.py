@@ -1,4 +1,4 @@
-"""Builds the facts `cluster_access` and `cluster_user`."""
+"""Builds the facts `cluster_access` and `cluster_user`, and `deployer` for the administrators in manifests."""
 
 import re
 from collections.abc import Callable, Iterator, Sequence
@@ -8,9 +8,9 @@ from auditor.analysis.kubernetes.objects import ManifestGap, Manifests
 from auditor.analysis.scope.declared import matches_any
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.namespaces import production_views
-from auditor.collectors.kubernetes.live.deployers import EXEC_REQUIRES_CREATE, namespaces
+from auditor.collectors.kubernetes.live.deployers import EXEC_REQUIRES_CREATE, build_deployer, namespaces
 from auditor.collectors.kubernetes.live.escalation import code
-from auditor.collectors.kubernetes.live.roles import Grant, Roles, principals
+from auditor.collectors.kubernetes.live.roles import Grant, Roles, principals, service_account
 from auditor.collectors.kubernetes.people.manifest_roles import ANYONE, ManifestRoles, UncertainGrant
 from auditor.collectors.kubernetes.people.paths import AccessPaths, EditedObject, Path
 from auditor.model.accounts import matches_account
@@ -157,3 +157,19 @@ class PeopleFilter:
 def account_name(principal: str) -> str:
     """Return the name of a user, or `group:NAME`."""
     return principal.removeprefix("user:")
+
+
+def find_administering_deployers(cluster: str, scope: Scope, manifests: Manifests) -> Iterator[Yielded]:
+    """Yield each account with a ClusterRoleBinding to `cluster-admin`. Other accounts have no fact, because manifests
+    cannot show that an account lacks a permission."""
+    if not scope.deployers:
+        return
+    roles = ManifestRoles(manifests).roles
+    for account in scope.deployers:
+        too_wide = [
+            Remark(message=f"{code(grant.binding)} gives it the role `cluster-admin`", at=grant.at)
+            for grant in roles.grants(principals(account))
+            if grant.role == "ClusterRole cluster-admin" and not grant.namespace
+        ]
+        if too_wide:
+            yield from build_deployer(cluster, service_account(account) or account, too_wide[0].at, too_wide, "")

@@ -154,10 +154,8 @@ def _webhook(configuration: Object | None) -> Webhook | None:
     """Return the webhook with the name of the configuration. The controller updates only this one."""
     if configuration is None:
         return None
-    for node in items(configuration.node, "webhooks"):
-        if (name := node.get("name")) is not None and name.text == configuration.name:
-            return Webhook(configuration, node)
-    return None
+    named = (node for node in items(configuration.node, "webhooks") if node.raw_text_at("name") == configuration.name)
+    return next((Webhook(configuration, node) for node in named), None)
 
 
 def _webhook_name(container: Node | None) -> str:

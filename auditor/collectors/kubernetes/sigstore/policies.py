@@ -6,10 +6,10 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
+from auditor.collectors.kubernetes.admission.facts import AnyPolicy
 from auditor.collectors.kubernetes.admission.refusals import object_defects
 from auditor.collectors.kubernetes.patterns.automata import RUN, STAR, Chars, Token
-from auditor.collectors.kubernetes.sigstore.refusals import FORMS, GLOB, Settings, keys_set, refusals
-from auditor.model.place import At
+from auditor.collectors.kubernetes.sigstore.refusals import FORMS, GLOB, keys_set, refusals
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
 
@@ -31,11 +31,9 @@ class Authority(Struct, frozen=True):
     attestations: list[Node]
 
 
-class ImagePolicy(Struct, frozen=True, eq=False):
+class ImagePolicy(AnyPolicy, frozen=True, eq=False):
     """A ClusterImagePolicy."""
 
-    object: Object
-    id: str
     globs: list[str]
     """Valid image patterns."""
     authorities: list[Authority]
@@ -44,12 +42,6 @@ class ImagePolicy(Struct, frozen=True, eq=False):
     match: list[Node]
     policy: Node | None
     defects: list[Remark]
-
-    def at(self, node: Node | None = None) -> At:
-        return self.object.at(node)
-
-    def spec(self, *path: str) -> Node | None:
-        return self.object.node.get("spec", *path)
 
 
 def read_image_policy(obj: Object, identity: str, home: str, *, needs_authorities: bool) -> ImagePolicy:
@@ -71,7 +63,7 @@ def read_image_policy(obj: Object, identity: str, home: str, *, needs_authoritie
         policy=policy if policy is not None and not policy.is_null else None,
         defects=reader.defects,
     )
-    for message, node in (*object_defects(obj), *refusals(obj.node, Settings(home, needs_authorities))):
+    for message, node in (*object_defects(obj), *refusals(obj.node, home, needs_authorities=needs_authorities)):
         reader.defect(message, node)
     reader.check_keys(obj.node)
     return result

@@ -4,8 +4,6 @@
 import re
 from collections.abc import Iterator
 
-from msgspec import Struct
-
 from auditor.analysis.kubernetes.values import is_set, items
 from auditor.collectors.kubernetes.admission.keys import read_keys
 from auditor.readers.text.validation_rules import ValidationRule, Violations, find_violations
@@ -142,22 +140,13 @@ OF_TEXT: tuple[ValidationRule[Node], ...] = (
 )
 
 
-class Settings(Struct, frozen=True):
-    """Settings of the controller that affect validation."""
-
-    home: str
-    """Namespace of the controller."""
-    needs_authorities: bool
-    """Whether policies without authorities are rejected."""
-
-
-def refusals(obj: Node, settings: Settings) -> Violations:
-    """Return the defects of a ClusterImagePolicy."""
+def refusals(obj: Node, home: str, *, needs_authorities: bool) -> Violations:
+    """Return the defects of a ClusterImagePolicy. See `read_image_policy` for the settings of the controller."""
     spec = obj.get("spec")
     location = spec if spec is not None else obj
     yield from find_violations(OF_SPEC, location, location)
     authorities = list(items(spec, "authorities"))
-    if not authorities and settings.needs_authorities:
+    if not authorities and needs_authorities:
         yield "it has no `authorities`", location
     policies = [location.get("policy")]
     for number, authority in enumerate(authorities):
@@ -169,7 +158,7 @@ def refusals(obj: Node, settings: Settings) -> Violations:
             if value is not None and keys_set(authority, FORMS) == [form]:
                 yield from ((prefix + defect, node) for defect, node in find_violations(table, value, value))
         namespace = authority.get("key", "secretRef", "namespace")
-        if namespace is not None and namespace.text not in {"", settings.home}:
+        if namespace is not None and namespace.text not in {"", home}:
             yield f"{prefix}has a key in namespace `{namespace.text}`, not in that of the controller", namespace
         policies += [attestation.get("policy") for attestation in items(authority, "attestations")]
     for policy in policies:

@@ -1,9 +1,9 @@
 import pytest
 from msgspec.structs import replace
 
-from auditor.collectors.kubernetes.admission.deployments import Deployments
 from auditor.collectors.kubernetes.admission.extent import ALWAYS, NEVER, SOMETIMES
 from auditor.collectors.kubernetes.admission.match_conditions import evaluate_condition
+from auditor.collectors.kubernetes.admission.requests import Deployments
 from auditor.collectors.kubernetes.kyverno.preconditions import preconditions
 from tests.collectors.kubernetes.build import PROD, node, place
 

@@ -1,10 +1,11 @@
 """Kyverno's ImageValidatingPolicy and NamespacedImageValidatingPolicy with their defaults (read at v1.19)."""
 
-from msgspec import Struct
+from functools import partial
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.admission import refusals as api_server
+from auditor.collectors.kubernetes.admission.facts import AnyPolicy
 from auditor.collectors.kubernetes.kyverno.attestations import PolicyAttestation, policy_attestations
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import (
     Demanded,
@@ -17,16 +18,13 @@ from auditor.collectors.kubernetes.kyverno.image_policies.validations import (
 )
 from auditor.collectors.kubernetes.kyverno.installation import PER_RULE_ACTIONS, Kyverno
 from auditor.collectors.kubernetes.kyverno.kinds import NAMESPACED_IMAGE_VALIDATING_POLICY
-from auditor.model.place import At
 from auditor.model.record import Remark
 from auditor.readers.text.yaml import Node
 
 
-class ImagePolicy(Struct, frozen=True):
+class ImagePolicy(AnyPolicy, frozen=True):
     """An ImageValidatingPolicy or NamespacedImageValidatingPolicy."""
 
-    object: Object
-    id: str
     namespace: str
     references: list[str]
     by_expression: Node | None
@@ -49,12 +47,6 @@ class ImagePolicy(Struct, frozen=True):
     attestations: list[PolicyAttestation]
     defects: list[Remark]
 
-    def at(self, node: Node | None = None) -> At:
-        return self.object.at(node)
-
-    def spec(self, *path: str) -> Node | None:
-        return self.object.node.get("spec", *path)
-
 
 def read_image_policy(obj: Object, identity: str, release: tuple[int, int] | None = None) -> ImagePolicy:
     """Return a policy with its defaults and defects. `release`: version of Kyverno, None if unknown."""
@@ -71,12 +63,9 @@ def read_image_policy(obj: Object, identity: str, release: tuple[int, int] | Non
     requirements, unclear, contents = _validations(spec, reader, {a.name for a in attestations})
     verified = [requirement for requirement in requirements if isinstance(requirement, Verification)]
 
-    def get(*path: str) -> Node | None:
-        return spec.get(*path) if spec is not None else None
-
+    get = partial(obj.node.get, "spec")
     actions = reader.texts(get("validationActions"))
     mode = reader.text(get("evaluation", "mode"))
-    defects = reader.defects
     result = ImagePolicy(
         object=obj,
         id=identity,
@@ -95,15 +84,13 @@ def read_image_policy(obj: Object, identity: str, release: tuple[int, int] | Non
         payloads=[requirement for requirement in requirements if isinstance(requirement, Payload)],
         payloads_unclear=contents,
         attestations=attestations,
-        defects=defects,
+        defects=reader.defects,
     )
     names = {reader.text(a.get("name")) for a in items(spec, "attestors")}
     for name in sorted({n for v in verified for n in v.attestors} - names):
-        message = f"a validation refers to attestor `{name}`, which the policy does not define"
-        defects.append(Remark(message=message, at=obj.at(spec)))
-    defects.extend(
-        Remark(message=message, at=obj.at(node)) for message, node in api_server.object_defects(obj, release)
-    )
+        reader.defect(f"a validation refers to attestor `{name}`, which the policy does not define", spec or obj.node)
+    for message, node in api_server.object_defects(obj, release):
+        reader.defect(message, node)
     reader.check_keys(obj.node)
     return result
 

@@ -19,7 +19,7 @@ from auditor.collectors.kubernetes.admission.extent import (
 )
 from auditor.collectors.kubernetes.admission.match_conditions import meets_conditions
 from auditor.collectors.kubernetes.admission.match_constraints import selected_objects
-from auditor.collectors.kubernetes.admission.requests import DEBUGGING
+from auditor.collectors.kubernetes.admission.requests import DEBUGGING, matches_resource
 from auditor.collectors.kubernetes.admission.rules import NAMES, PREDICATES, AdmissionRule, Claim, Demand, in_namespace
 from auditor.collectors.kubernetes.admission.selectors import NamespaceView, find_selected_names
 from auditor.collectors.kubernetes.kyverno.image_policies.filters import includes_all_images, limit_claim, list_heads
@@ -240,12 +240,7 @@ def _rule(node: Node, operation: str, policy: ImagePolicy, subresource: str = ""
         return [item.text for item in node.children(key)]
 
     at = policy.at(node)
-    names = {"*/*", "pods/*", f"pods/{subresource}", f"*/{subresource}"} if subresource else {"pods", "*", "*/*"}
-    if not (
-        names & set(texts("resources"))
-        and {"", "*"} & set(texts("apiGroups"))
-        and {"v1", "*"} & set(texts("apiVersions"))
-    ):
+    if not matches_resource(node, "", "v1", f"pods/{subresource}" if subresource else "pods"):
         return never(f"it matches {', '.join(texts('resources')) or 'nothing'}, not Pods", at)
     if not {operation, "*"} & set(texts("operations")):
         return never(f"it matches {', '.join(texts('operations')) or 'no operation'}, not {operation}", at)
