@@ -47,6 +47,7 @@ class ListedItems:
         context: CollectContext,
     ) -> None:
         self._manifests, self._deliveries, self._is_own, self._context = manifests, deliveries, is_own, context
+        self._delivered = set[str]().union(*manifests.delivered.values())
         self._policy_files = {obj.document.uri for obj in manifests.objects if is_policy(obj)}
         self._own = {
             identity: fact
@@ -68,10 +69,12 @@ class ListedItems:
     def _is_production(self, namespace: str) -> bool:
         return matches_any(self._context.scope.production.namespaces, namespace or "default")
 
+    def _is_in_production(self, obj: Object) -> bool:
+        return self._is_production(obj.namespace) or (not obj.namespace and obj.document.uri in self._delivered)
+
     def _list_in_objects(self) -> Iterator[Unaccounted]:
-        delivered = set[str]().union(*self._manifests.delivered.values())
         for obj in (each for each in self._manifests.objects if not (each.generated or each.omitted)):
-            is_inside = self._is_production(obj.namespace) or (not obj.namespace and obj.document.uri in delivered)
+            is_inside = self._is_in_production(obj)
             # Custom resources without a namespace can be cluster-wide, and a controller's objects act in any namespace.
             is_custom = "." in obj.group and not obj.node.get("spec", "template", "spec")
             reaches_inside = not is_inside and self._has_command_for_production(obj)
@@ -133,12 +136,8 @@ class ListedItems:
         return bool(kinds) and "Kustomization" not in kinds
 
     def _list_in_containers(self) -> Iterator[Unaccounted]:
-        delivered = set[str]().union(*self._manifests.delivered.values())
         objects = [
-            obj
-            for obj in self._manifests.objects
-            if self._is_production(obj.namespace) or (not obj.namespace and obj.document.uri in delivered)
-            if not (obj.generated or obj.omitted)
+            obj for obj in self._manifests.objects if self._is_in_production(obj) and not (obj.generated or obj.omitted)
         ]
         generated = (
             obj

@@ -68,12 +68,10 @@ def namespaces_in_document(document: Node) -> Iterator[str]:
     policy applies. Conditions, selectors and references of other objects do not count.
     """
     for obj in nodes(document, but=_PROGRAM_INPUT):
-        kind_node, version, name = (obj.get(*path) for path in (("kind",), ("apiVersion",), ("metadata", "name")))
-        if obj is not document and (kind_node is None or obj.get("metadata") is None):
+        if obj is not document and (obj.get("kind") is None or obj.get("metadata") is None):
             continue
-        group = version.text.rpartition("/")[0] if version is not None else ""
-        kind = kind_node.text if kind_node is not None else ""
-        if kind == "Namespace" and name is not None:
+        group, kind = obj.raw_text_at("apiVersion").rpartition("/")[0], obj.raw_text_at("kind")
+        if kind == "Namespace" and (name := obj.get("metadata", "name")) is not None:
             yield name.text
         elif group in _POLICY_GROUPS:
             yield from _mentioned_namespaces(obj, _PROGRAM_INPUT)

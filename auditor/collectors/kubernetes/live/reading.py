@@ -44,7 +44,7 @@ class AlreadyRead(Exception):
 
 
 def read_cluster(api: Api) -> Manifests:
-    """Return all relevant objects. Raises RequestError if nothing can be read, and Again if the cluster was already
+    """Return all relevant objects. Raises RequestError if nothing can be read, and AlreadyRead if the cluster was already
     read."""
     manifests = Manifests(kube_context=api.kube_context)
     webhooks_at: At | None = None

@@ -184,31 +184,18 @@ def _fields_below(key: str, fields: Fields | None) -> Fields | None:
 
 def _text(node: Node | None) -> str:
     """Return a value on one line, or the name of a list entry."""
-    return "" if node is None else "".join(_pieces(node))
-
-
-def _pieces(node: Node) -> Iterator[str]:
+    if node is None:
+        return ""
+    if (name := node.get("name")) is not None and name.kind == "scalar":
+        return name.text
     if node.entries is not None:
-        name = node.get("name")
-        if name is not None and name.kind == "scalar":
-            yield name.text
-            return
-        yield "{"
-        for number, (key, value) in enumerate(node.pairs()):
-            yield f"{', ' if number else ''}{key}: "
-            yield from _pieces(value)
-        yield "}"
-    elif node.items is not None:
-        yield "["
-        for number, value in enumerate(node.children()):
-            yield ", " if number else ""
-            yield from _pieces(value)
-        yield "]"
-    elif node.tag in {"bool", "int", "float"}:
+        return "{" + ", ".join(f"{key}: {_text(value)}" for key, value in node.pairs()) + "}"
+    if node.items is not None:
+        return "[" + ", ".join(map(_text, node.items)) + "]"
+    if node.tag in {"bool", "int", "float"}:
         value = node.plain()  # the API server changes 99.0 to 99
-        yield str(int(value) if isinstance(value, float) and value.is_integer() else value).lower()
-    else:
-        yield " ".join(node.text.split())
+        return str(int(value) if isinstance(value, float) and value.is_integer() else value).lower()
+    return " ".join(node.text.split())
 
 
 def _around_difference(text: str, same: int) -> str:

@@ -15,10 +15,9 @@ def expand(pattern: str) -> list[list[Token]]:
     while position < len(pattern):
         char = pattern[position]
         if char == "{":
-            end = _find_closing_brace(pattern, position)
-            choices = [tokens for part in _parts(pattern[position + 1 : end]) for tokens in expand(part)]
+            parts, position = _split_alternatives(pattern, position)
+            choices = [tokens for part in parts for tokens in expand(part)]
             done = [head + tail for head in done for tail in choices]
-            position = end + 1
         else:
             token, position = _token(pattern, position)
             for tokens in done:
@@ -56,35 +55,20 @@ def _class(text: str) -> Chars:
     return Chars(frozenset(text), negated)
 
 
-def _find_closing_brace(pattern: str, start: int) -> int:
-    depth, position = 0, start
+def _split_alternatives(pattern: str, start: int) -> tuple[list[str], int]:
+    """Return the alternatives in the braces that open at `start`, and the position after them."""
+    parts: list[str] = []
+    depth, begin = 0, start + 1
+    position = begin
     while position < len(pattern):
-        if pattern[position] == "\\":
-            position += 1
-        elif pattern[position] == "{":
-            depth += 1
-        elif pattern[position] == "}":
-            depth -= 1
-            if depth == 0:
-                return position
-        position += 1
-    raise ValueError
-
-
-def _parts(text: str) -> list[str]:
-    parts, depth, begin = [], 0, 0
-    position = 0
-    while position < len(text):
-        if text[position] == "\\":
-            position += 1
-        elif text[position] == "{":
-            depth += 1
-            if depth > 20:
-                raise TooComplex
-        elif text[position] == "}":
-            depth -= 1
-        elif text[position] == "," and depth == 0:
-            parts.append(text[begin:position])
+        char = pattern[position]
+        if char in ",}" and depth == 0:
+            parts.append(pattern[begin:position])
             begin = position + 1
-        position += 1
-    return [*parts, text[begin:]]
+            if char == "}":
+                return parts, begin
+        depth += {"{": 1, "}": -1}.get(char, 0)
+        if depth > 20:
+            raise TooComplex
+        position += 2 if char == "\\" else 1
+    raise ValueError

@@ -15,28 +15,27 @@ _CLASSES = set("dDwWsS")
 
 def globs(expression: str) -> list[str]:
     """Return the globs that an expression matches. [] if it is not anchored at both ends, or not supported."""
-    try:
-        texts, end = _choice(expression, 0, 0)
-    except ValueError, IndexError:
-        return []
+    texts = _parse(expression)
     inner = {text.removeprefix(_BEGIN).removesuffix(_END) for text in texts}
-    if (
-        end != len(expression)
-        or any(not text.startswith(_BEGIN) or not text.endswith(_END) for text in texts)
-        or any(_BEGIN in text or _END in text for text in inner)
-    ):
+    is_anchored = all(text.startswith(_BEGIN) and text.endswith(_END) for text in texts)
+    if not is_anchored or any(_BEGIN in text or _END in text for text in inner):
         return []
     return sorted({re.sub(r"\*+", _OPEN, text) for text in inner})
 
 
 def search_globs(expression: str) -> list[str]:
     """Return the globs of the texts in which an expression finds a match. [] if it is not supported."""
+    padded = {re.sub(f"^.*{_BEGIN}|{_END}.*$", "", f"{_OPEN}{text}{_OPEN}") for text in _parse(expression)}
+    return sorted({re.sub(r"\*+", _OPEN, text) for text in padded})
+
+
+def _parse(expression: str) -> set[str]:
+    """Return the alternatives of an expression with marks for its anchors, none if it is not supported."""
     try:
         texts, end = _choice(expression, 0, 0)
     except ValueError, IndexError:
-        return []
-    padded = {re.sub(f"^.*{_BEGIN}|{_END}.*$", "", f"{_OPEN}{text}{_OPEN}") for text in texts}
-    return sorted({re.sub(r"\*+", _OPEN, text) for text in padded}) if end == len(expression) else []
+        return set()
+    return texts if end == len(expression) else set()
 
 
 def is_unanchored(expression: str) -> bool:
@@ -84,11 +83,7 @@ def _atom(text: str, at: int, depth: int) -> tuple[set[str], int]:
         escaped = text[at + 1]
         if escaped in _CLASSES:
             return {_OPEN}, at + 2
-        if escaped.isalnum():
-            return {_MARKS[text[at : at + 2]]} if text[at : at + 2] in _MARKS else _refuse(), at + 2
-        return {escaped}, at + 2
+        if escaped.isalnum() and text[at : at + 2] not in _MARKS:
+            raise ValueError
+        return {_MARKS.get(text[at : at + 2], escaped)}, at + 2
     return {_MARKS.get(char, char)}, at + 1
-
-
-def _refuse() -> set[str]:
-    raise ValueError
