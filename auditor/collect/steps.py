@@ -438,7 +438,8 @@ def _resolve_credentials(context: CollectContext, gathered: EvidenceBuilder) -> 
         *assume_separate_roles(facts["job"], facts["stored_names"]),
         *assume_visibility(facts["job"], facts["hosted_repository"], facts["attestor"]),
     ]
-    gathered.assumed.extend([assumption for assumption in assumptions if assumption not in gathered.assumed])
+    stated = set(gathered.assumed)
+    gathered.assumed += [assumption for assumption in assumptions if assumption not in stated]
 
 
 def _mark_transient_gaps(

@@ -10,6 +10,7 @@ import msgspec
 from msgspec import UNSET
 
 from auditor.analysis.scope.declared import on_production
+from auditor.evidence.compressed import with_entries
 from auditor.evidence.context import ChartDeployment
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
@@ -39,13 +40,12 @@ def deployments_of(
     chart with other values.
     """
     by_repository: dict[str, list[tuple[str, JobInstallation, bool | None]]] = {}
-    for identity in jobs:
-        if where == ORGANIZATION or is_within(identity, where):
-            job = jobs[identity]
-            for installation in job.installations or ():
-                certain = _is_to_production(installation.at, job, scope, installation.namespace)
-                if certain is not False:
-                    by_repository.setdefault(repository_of(identity), []).append((identity, installation, certain))
+    own = jobs if where == ORGANIZATION else {name: jobs[name] for name in jobs if is_within(name, where)}
+    for identity, job in with_entries(own, "installations"):
+        for installation in job.installations or ():
+            certain = _is_to_production(installation.at, job, scope, installation.namespace)
+            if certain is not False:
+                by_repository.setdefault(repository_of(identity), []).append((identity, installation, certain))
 
     def find_deployments(chart: str) -> list[ChartDeployment]:
         names = {chart: (posixpath.basename(chart), "")}
@@ -97,7 +97,7 @@ def connect_charts(
             renderings.setdefault((step.job, step.at, step.release), []).append(identity)
         for folder in (identity, *parent_folders(identity)):
             names.setdefault(folder, {})[identity] = (chart.name, chart.version)
-    for identity, job in list(jobs.items()):
+    for identity, job in with_entries(jobs, "releases"):
         if not job.releases:
             continue
         repository = repository_of(identity)

@@ -40,6 +40,7 @@ from auditor.collect.resolve.commit_targets import UNKNOWN_TARGET
 from auditor.collect.resolve.gaps import GapIndex, build_gap
 from auditor.collect.resolve.hosting import PULL_REQUEST
 from auditor.collect.resolve.services.production_jobs import list_changes
+from auditor.evidence.compressed import candidates
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import (
     UNLISTED_JOB,
@@ -88,7 +89,7 @@ def _list_deploying_repositories(
     """Return the repositories that deploy to production: with a job, or with an unread workflow named after it."""
     deploying = {
         repository_of(identity)
-        for identity, job in jobs.items()
+        for identity, job in candidates(jobs, "verb", "deploy")
         if any(touch.verb == "deploy" and on_production(touch, scope) for touch in job.touches or ())
     }
     for identity in senders:

@@ -8,7 +8,7 @@ from auditor.collect.resolve.gaps import build_gap
 from auditor.model.facts.federation import FederationTrust, Pin
 from auditor.model.facts.pipelines import Pipeline
 from auditor.model.gap import Gap
-from auditor.model.ids import container_of, is_within
+from auditor.model.ids import container_finder, container_of, is_within
 from auditor.model.record import Remark
 
 EXACT = ("equals", "one of")
@@ -22,15 +22,13 @@ def resolve_pull_request_trusts(
 ) -> Iterator[tuple[str, FederationTrust] | Gap]:
     """Yield the trust policies that identify a branch only by its name, with the pipelines that they accept and that
     run for pull requests."""
+    find_container = container_finder(containers)
     for identity, trust in list(trusts.items()):
         names, home = _pipelines_by_branch_name(trust), container_of(identity, containers)
         if not names:
             continue
-        known = {
-            path: pipeline
-            for path, pipeline in pipelines.items()
-            if pipeline.name in names and container_of(path, containers) == home
-        }
+        own = {path: pipelines[path] for path in pipelines if path.startswith(home) and find_container(path) == home}
+        known = {path: pipeline for path, pipeline in own.items() if pipeline.name in names}
         starting = [
             pipeline.name
             for pipeline in known.values()

@@ -24,6 +24,7 @@ from auditor.collect.resolve.oidc_tokens import (
     example,
     is_literal,
 )
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.federation import CloudLogin, CloudRole, FederationTrust
 from auditor.model.facts.pipelines import Job, Pipeline
@@ -97,30 +98,23 @@ def find_uses(
         accepted = role.tokens.repositories()
         for name in ("*",) if accepted is None else accepted:
             by_repository.setdefault(name, []).append(role)
-    for identity, job in jobs.items():
+    for identity, job in with_entries(jobs, "cloud_logins"):
         repository = owner_and_name_of(identity)
         candidates = [*by_repository.get(repository.lower(), ()), *by_repository.get("*", ())]
         for login in job.cloud_logins if job.id_tokens else ():
             production, pipeline = is_for_production(login, job, scope), pipelines.get(job.pipeline)
-            names = {
-                role: is_named
-                for role in candidates
-                if (is_named := compare_names(role, login, production=production)) is not False
-            }
-            tokens = {
-                role: token
-                for role, is_named in names.items()
-                for token, is_certain in list_tokens(role, repository, job, login, pipeline, is_named=bool(is_named))[
-                    :1
-                ]
-                if is_certain
-            }
-            for role, match in _select_roles({role: names[role] for role in tokens}, login, production=production):
+            names, tokens = dict[Role, bool | None](), dict[Role, Token]()
+            for role in candidates:
+                if (is_named := compare_names(role, login, production=production)) is False:
+                    continue
+                accepted = list_tokens(role, repository, job, login, pipeline, is_named=bool(is_named))
+                if certain := [token for token, is_certain in accepted if is_certain]:
+                    names[role], tokens[role] = is_named, certain[0]
+            for role, match in _select_roles(names, login, production=production):
+                token = tokens[role]
                 yield (
                     role,
-                    Use(
-                        identity=identity, job=job, login=login, token=tokens[role], match=match, production=production
-                    ),
+                    Use(identity=identity, job=job, login=login, token=token, match=match, production=production),
                 )
 
 

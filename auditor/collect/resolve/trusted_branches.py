@@ -61,16 +61,13 @@ def resolve_unprotected_branches(
             other.serves == "production" or _accepts_production(other, home, facts, gaps, scope) for other in together
         ]
         for_production = True if is_used or True in production_states else None if None in production_states else False
+        at = next((pin.at for pin in trust.pins or [] if pin.claim == "ref"), trust.at)
         open_ = [branch for branch in others if _FOR_ONE_CHANGE.fullmatch(branch)]
         if open_ and (for_production or kept):
             capability = "change production" if for_production else f"use the permissions of `{kept[0]}`"
             message = f"Everyone who can push to `{open_[0]}`, a branch for a single change, can {capability} without a review."
-            yield (
-                identity,
-                msgspec.structs.replace(trust, unprotected=[Remark(message=message, at=_ref_location(trust))]),
-            )
+            yield identity, msgspec.structs.replace(trust, unprotected=[Remark(message=message, at=at)])
         elif for_production is not False:
-            at = _ref_location(trust)
             yield identity, msgspec.structs.replace(trust, unprotected=None)
             reason = f"It is unknown whether branch `{others[0]}`, which may change production, is protected."
             values = (others[0],)
@@ -101,10 +98,6 @@ def _branch_names(trust: FederationTrust) -> list[str]:
         if pin.values
     )
     return [] if tags else refs
-
-
-def _ref_location(trust: FederationTrust) -> Any:
-    return next((pin.at for pin in trust.pins or [] if pin.claim == "ref"), trust.at)
 
 
 def _is_protected(branch: str, trust: FederationTrust, home: str, facts: Mapping[str, Any], scope: Scope) -> bool:
@@ -148,14 +141,13 @@ def _accepts_production(
     }
     if not pipelines:
         return False
-    touches = (touch for _, job in facts["job"].items() if job.pipeline in pipelines for touch in job.touches or ())
+    starts = tuple(pipelines)  # the ID of a job starts with that of its pipeline
+    jobs = (facts["job"][name] for name in facts["job"] if name.startswith(starts))
+    touches = (touch for job in jobs if job.pipeline in pipelines for touch in job.touches or ())
     if any(touch.verb != "observe" and on_production(touch, scope) for touch in touches):
         return True
-    return (
-        None
-        if any(may_hide_targets(gap) and not gap.unapplied and _concerns(gap.path, home, pipelines) for gap in gaps)
-        else False
-    )
+    hiding = (gap for gap in gaps if may_hide_targets(gap) and not gap.unapplied)
+    return None if any(_concerns(gap.path, home, pipelines) for gap in hiding) else False
 
 
 def _concerns(path: str, home: str, pipelines: Collection[str]) -> bool:

@@ -12,6 +12,7 @@ import msgspec
 from auditor.analysis.production.mentions import stages_of_job
 from auditor.analysis.scope.declared import list_targets, list_telling_namespaces, on_production
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Production, Scope
 from auditor.model.facts.actions import Touch
 from auditor.model.gap import Gap
@@ -52,7 +53,7 @@ def mark_uncertain_scope(
         )
 
     deployed: set[str | None] = set()
-    for identity, job in list(facts["job"].items()):
+    for identity, job in with_entries(facts["job"], "touches"):
         if stages_of_job(job) == {"other"} or job.unlisted:
             continue
         touches = [

@@ -3,6 +3,7 @@
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.gap import Gap
 
@@ -30,7 +31,7 @@ def find_unread_attestations(facts: Mapping[str, Any], gaps: Collection[Gap], sc
         if attestation.verified
     }
     stored: dict[str, dict[str, str]] = {}
-    for name, job in facts["job"].items():
+    for name, job in with_entries(facts["job"], "attests"):
         for attest in job.attests or ():
             if attest.where == "github":
                 stored.setdefault(attest.image.lower(), {})[attest.predicate_type] = name

@@ -53,7 +53,11 @@ class Accounts:
         items = (each for each in facts["unaccounted"].values() if not each.chart or each.chart in self._charts)
         self._selecting = sorted((each for each in items if each.selects), key=lambda each: bool(each.selectors))
         self._dockerfiles: dict[str, list[str]] = {}
+        self._builders: dict[str, set[str]] = {}
+        """Image -> the repositories that build it."""
         for identity, job in with_entries(facts["job"], "builds", "touches"):
+            for build in job.builds or ():
+                self._builders.setdefault(build.image, set()).add(repository_of(identity))
             if not names_other_environment(job.environment):
                 self._dockerfiles.setdefault(repository_of(identity), []).extend(job.dockerfiles or ())
 
@@ -102,9 +106,7 @@ class Accounts:
 
     def _list_builders(self, image: str) -> tuple[str, ...]:
         """Return the ID prefixes of the repositories that build an image. If none is known, any repository counts."""
-        jobs = self._facts["job"].items()
-        builders = {repository_of(name) for name, job in jobs if any(each.image == image for each in job.builds or ())}
-        return tuple(f"{name}/" for name in builders) or ("",)
+        return tuple(f"{name}/" for name in self._builders.get(image, ())) or ("",)
 
     def _is_selected(self, item: Unaccounted) -> bool:
         """Return whether a build or a setting of production selects an item that appears to be for another stage."""

@@ -86,7 +86,8 @@ def _list_wrapping_copies(job: Job, jobs: Mapping[str, Job]) -> Iterator[Unaccou
     for copy in job.publishes or ():
         if not copy.prefers_index or copy.rewritten_by or copy.for_stage:
             continue
-        pipeline = [each for each in jobs.values() if each.pipeline == job.pipeline]
+        possible = (jobs[name] for name in jobs if name.startswith(job.pipeline))  # no other job is decoded
+        pipeline = [each for each in possible if each.pipeline == job.pipeline]
         if any(sign.target.kind == "promotion" for each in pipeline for sign in each.signs or ()):
             continue  # the pipeline signs the digest that results from copying
         names = {copy.image, split(copy.source.text)[0]}

@@ -64,8 +64,8 @@ def list_proof_items(jobs: Mapping[str, Job]) -> Iterator[tuple[str, Unaccounted
             named = {image for names in pushed.values() for image in names if image.rpartition("/")[2] == risk.name}
             if images := sorted(named) if risk.name else own:
                 items.append(_describe("deletion", identity, job, images[0], risk.at, images))
-        has_unexplained_access = "packages" in (job.token_writes or ()) and job.pipeline not in list_publishing()
-        if own and job.unread and has_unexplained_access and not items:
+        may_delete = own and job.unread and "packages" in (job.token_writes or ())
+        if may_delete and not items and job.pipeline not in list_publishing():
             items.append(_describe("package_command", identity, job, job.unread[0].command, job.unread[0].at, own))
         yield from identify_items(f"{identity}/", items)
 

@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_images
 from auditor.collectors.kubernetes import list_subject_patterns
+from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
 from auditor.model.facts.actions import Sign, TrustedSigners
 from auditor.model.facts.pipelines import Job
@@ -20,9 +21,8 @@ def add_trusted_signers(jobs: Mapping[str, Job], scope: Scope) -> list[tuple[str
     def complete(sign: Sign) -> Sign:
         return replace(sign, trusted=trusted) if _may_be_first_party(sign.image, scope) else sign
 
-    return [
-        (identity, replace(job, signs=list(map(complete, job.signs)))) for identity, job in jobs.items() if job.signs
-    ]
+    signing = with_entries(jobs, "signs")
+    return [(identity, replace(job, signs=list(map(complete, job.signs)))) for identity, job in signing if job.signs]
 
 
 def _may_be_first_party(image: str, scope: Scope) -> bool:
