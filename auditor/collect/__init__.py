@@ -74,11 +74,11 @@ def collect(
     _state_production_namespaces(collection)
     _restore_approvals_of_deleted_accounts(collection, find_changes)
     _add_cluster_deliveries(request, collection)
-    _connect_sources(request, collection, find_permitted)
+    _connect_sources(collection, find_permitted)
     _add_access_facts(collection, stored_runs)
     _finish_gaps(request, collection)
     _remove_replaced_assumptions(collection)
-    return _build_evidence(request, collection)
+    return _build_evidence(collection)
 
 
 class _Request(Struct, frozen=True):
@@ -185,7 +185,7 @@ def _add_cluster_deliveries(request: _Request, collection: _Collection) -> None:
         add_deliveries(collection.plan, collection.context, collection.gathered)
 
 
-def _connect_sources(request: _Request, collection: _Collection, find_permitted: FindPermitted) -> None:
+def _connect_sources(collection: _Collection, find_permitted: FindPermitted) -> None:
     """Connect the facts of different sources, read the registries, and count the people who can change production."""
     collection.context = steps.connect_sources(collection.plan, collection.context, collection.gathered, find_permitted)
 
@@ -221,7 +221,7 @@ def _remove_replaced_assumptions(collection: _Collection) -> None:
         collection.assumed = remove_replaced_guesses(collection.assumed, charts)
 
 
-def _build_evidence(request: _Request, collection: _Collection) -> Evidence:
+def _build_evidence(collection: _Collection) -> Evidence:
     """Return the evidence document with the collected facts, gaps and assumptions."""
     plan, context = collection.plan, collection.context
     evidence = document.build(plan.configuration, plan.selected, context, collection.gathered, collection.assumed)

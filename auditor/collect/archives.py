@@ -127,7 +127,7 @@ def read(context: CollectContext, gathered: EvidenceBuilder, tasks: list[Task], 
                 gathered.assumed.append(msgspec.structs.replace(assumed, line_type="edit"))
                 continue
             try:
-                done |= trees.read_repository(archive) if output is None else trees.add(archive, output)
+                done |= trees.read_repository(archive) if output is None else trees.add(output)
             except Exception as error:  # an internal error does not prevent reading the other repositories
                 log.debug("files of %s", archive.name, exc_info=True)
                 reason = f"internal error while reading its files ({type(error).__name__})"
@@ -191,7 +191,6 @@ class UnpackedRepositories:
         """The options by which such a collector reads the files of each repository."""
         self.pages: dict[str, str] = {}
         """Where a browser shows these files."""
-        self._archives = gathered.archives
         self.products = frozenset(collector.PRODUCT for collector in file_collectors().values())
 
     def read_repository(self, archive: Archive) -> dict[str, Task]:
@@ -236,7 +235,7 @@ class UnpackedRepositories:
         _delete_except(folder, kept_patterns)
         return {task.name: task for task in tasks}
 
-    def add(self, archive: Archive, output: Output) -> dict[str, Task]:
+    def add(self, output: Output) -> dict[str, Task]:
         """Add a repository that a worker has read. Return the collectors that ran or have a gap, by name."""
         gathered, other = self.gathered, output.gathered
         if not gathered.merge(other):
@@ -302,7 +301,7 @@ class UnpackedRepositories:
 
     def _list_joint_places(self) -> list[RepositoryRoot]:
         """Return the repositories whose files are read together. Their Git metadata is not kept."""
-        folders = ((archive, f"{archive.name}@{archive.commit[:12]}") for archive in self._archives)
+        folders = ((archive, f"{archive.name}@{archive.commit[:12]}") for archive in self.gathered.archives)
         return [
             RepositoryRoot(archive.name, self.base / uri, self.base / uri, archive.remote, archive.branch)
             for archive, uri in folders

@@ -20,7 +20,7 @@ from auditor.model.evidence import Assumed, Evidence, Facts, list_assumed_keys
 from auditor.model.facts.reviews import REVIEW_KINDS
 from auditor.model.facts.services import DERIVED_KINDS
 from auditor.model.gap import Gap
-from auditor.model.ids import container_finder, is_within, prefixes
+from auditor.model.ids import container_finder, container_of, is_within
 from auditor.model.place import source_id
 from auditor.model.record import ORGANIZATION
 from auditor.readers.git.checkout import find_checkout
@@ -41,17 +41,6 @@ def build(
         *_gaps_of_named_repositories(gathered.facts, gathered.gaps, tasks, context),
         *_scope_gaps(configuration, assumed),
     ]
-    return _document(configuration, tasks, context, gathered, gaps, [*assumed, *gathered.assumed])
-
-
-def _document(
-    configuration: Configuration,
-    tasks: list[Task],
-    context: CollectContext,
-    gathered: EvidenceBuilder,
-    gaps: list[Gap],
-    assumed: Sequence[Assumed],
-) -> Evidence:
     facts, sources = gathered.facts, gathered.sources
     # Outside of a container, the gaps of a cluster that could not be read would affect all other clusters.
     unread = [gap.path for gap in gaps if gap.kind == "cluster" and gap.origin == "live"]
@@ -98,7 +87,7 @@ def _document(
         baseline_version=configuration.baseline_version,
         unsupported=list(platform_files.list_unsupported(context, gathered)),
         unread_environments=sorted(gathered.unread.environments),
-        assumed=list(assumed),
+        assumed=[*assumed, *gathered.assumed],
         assessable=group_collectors_by_aspect(tasks),
         readable=sorted({*readable_kinds(tasks), *derived} - _list_unrecorded(gathered, gaps)),
         containers=dict(sorted(containers.items())),
@@ -134,21 +123,18 @@ def _gaps_of_named_repositories(
         return gaps
 
     def is_in_unnamed_repository(path: str) -> bool:
-        return next((prefix for prefix in prefixes(path) if prefix in places), "") in nameless
+        return container_of(path, places) in nameless
 
     for records in facts.values():
         for identity in [identity for identity in records if is_in_unnamed_repository(identity)]:
             records.discard(identity)
     kinds = readable_kinds(task for task in tasks if "cluster" not in task.collector.KINDS)
     hint = "Make it readable for the user who runs the audit, or audit a clone."
-    new_gaps = [
-        Gap(
-            k, n, sentence(f"The name of the repository is unknown: {p.nameless}"), "repository.unknown-name", hint=hint
-        )
-        for n, p in nameless.items()
-        for k in kinds
-    ]
-    return [*(gap for gap in gaps if not is_in_unnamed_repository(gap.path)), *new_gaps]
+    gaps = [gap for gap in gaps if not is_in_unnamed_repository(gap.path)]
+    for name, place in nameless.items():
+        reason = sentence(f"The name of the repository is unknown: {place.nameless}")
+        gaps += [Gap(kind, name, reason, "repository.unknown-name", hint=hint) for kind in kinds]
+    return gaps
 
 
 def _scope_gaps(configuration: Configuration, assumed: Sequence[Assumed]) -> list[Gap]:
@@ -172,12 +158,8 @@ def _check_repositories(configuration: Configuration, context: CollectContext, h
     patterns = configuration.scope.production.repositories
     names = sorted({*hosted, *(place.name for place in context.places)})
     unsettled = any(place.nameless for place in context.places) or any("*" in name for name in names)
-    if (
-        patterns
-        and names
-        and not unsettled
-        and not any(fnmatchcase(name, pattern) for name in names for pattern in patterns)
-    ):
+    is_matched = any(fnmatchcase(name, pattern) for name in names for pattern in patterns)
+    if patterns and names and not (unsettled or is_matched):
         line = configuration.scope.places["production.repositories"].line
         reason = (
             f"{configuration.path}:{line}: `scope.production.repositories` matches none of the audited "

@@ -1,7 +1,7 @@
 """Run collectors, and build the evidence from their output."""
 
 import logging
-from collections.abc import Callable, Collection, Container, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Any, Literal
 
 import msgspec
@@ -34,7 +34,7 @@ from auditor.model.facts.images import RUNNING_COMMIT
 from auditor.model.facts.pipelines import Job
 from auditor.model.facts.services import DERIVED_KINDS, SERVICE_SOURCES
 from auditor.model.gap import Gap
-from auditor.model.ids import prefixes
+from auditor.model.ids import container_of, prefixes
 from auditor.model.place import Source
 from auditor.model.record import ORGANIZATION, Fact
 from auditor.readers.http.response_store import ResponseStore
@@ -365,12 +365,11 @@ class EvidenceBuilder(Struct):
         kind = kind_of(fact)
         return (self.live if fact.origin == "live" and can_be_in_files(kind) else self.facts)[kind]
 
-    def observed_types(self, containers: Container[str]) -> dict[str, list[str]]:
+    def observed_types(self, containers: Collection[str]) -> dict[str, list[str]]:
         """Return the fact types that were read from live systems, by container."""
         types: dict[str, set[str]] = {}
         for path, kinds in self.observed.items():
-            container = next((prefix for prefix in prefixes(path) if prefix in containers), None)
-            if container is not None:
+            if container := container_of(path, containers):
                 types.setdefault(container, set()).update(kinds)
         return {container: sorted(kinds) for container, kinds in sorted(types.items())}
 

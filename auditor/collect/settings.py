@@ -78,11 +78,7 @@ def check_selection(chosen: Resolved, library: Library, path: Path | None = None
                 "Use `subject` instead, or the control `duties.changes_reviewed`.",
             )
         if waiver.authors and not waivers.evaluates_changes(control):
-            able = [
-                known_control.id
-                for known_control in library.controls.values()
-                if waivers.evaluates_changes(known_control)
-            ]
+            able = [each.id for each in library.controls.values() if waivers.evaluates_changes(each)]
             raise ConfigurationError(
                 f"{place}a waiver for {waiver.control} cannot have `authors`, because the control does not evaluate changes",
                 f"Use `subject` instead. Only these controls support `authors`: {', '.join(able)}.",

@@ -107,9 +107,5 @@ def list_checkouts(context: CollectContext, folders: dict[Path, str]) -> list[tu
         for place in context.places
         if place.root.is_relative_to(context.root) or (place.root / ".git").exists()
     }
-    outermost = set(_outermost(audited))
+    outermost = {folder for folder in audited if audited.isdisjoint(folder.parents)}
     return [(root, prefix, root in outermost) for root, prefix in folders.items()]
-
-
-def _outermost(folders: Collection[Path]) -> Iterable[Path]:
-    return (folder for folder in folders if not any(parent in folders for parent in folder.parents))

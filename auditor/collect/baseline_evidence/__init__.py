@@ -244,11 +244,5 @@ def differing_setting(configuration: Configuration, evidence: Evidence) -> str:
         return ""
     if configuration.infers_scope and not declares_stages(evidence.scope):
         scope = complete_scope(scope, evidence.scope)
-    return next(
-        (
-            name
-            for name, value in collection_settings(with_assumptions(scope, evidence)).items()
-            if before[name] != value
-        ),
-        "",
-    )
+    settings = collection_settings(with_assumptions(scope, evidence))
+    return next((name for name, value in settings.items() if before[name] != value), "")

@@ -228,8 +228,6 @@ def hosted_ids(evidence: Evidence) -> Iterator[str]:
     for kind in KINDS:
         if not can_be_in_files(kind):
             yield from getattr(evidence, kind)
-    yield from (
-        gap.path
-        for gap in evidence.gaps
-        if gap.kind.partition(".")[0] in KINDS and not can_be_in_files(gap.kind.partition(".")[0])
-    )
+    for gap in evidence.gaps:
+        if (kind := gap.kind.partition(".")[0]) in KINDS and not can_be_in_files(kind):
+            yield gap.path

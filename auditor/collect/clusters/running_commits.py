@@ -1,7 +1,6 @@
 """Follow each running image through its trusted provenance to a production branch."""
 
 from collections.abc import Iterator
-from typing import Any
 
 from msgspec.structs import replace
 
@@ -88,12 +87,5 @@ def _describe(identity: str, image: Image, build: _Build) -> Iterator[tuple[str,
         text = f"It is unknown whether the running code of {place.repository} was merged, because {place.reason}."
         answers = (Answer(type="source", text=place.hint),)
         topic = Topic(id=join_id(place.repository, "running-commits"), known=commit, answers=answers)
-        details: dict[str, Any] = {
-            "hint": place.hint,
-            "origin": "live",
-            "unconfigured": not place.is_read,
-            "topic": topic,
-        }
-        yield gap_at(
-            provenance.at, f"{RUNNING_COMMIT}.branch", identity, text, "running-commit.unknown-branch", **details
-        )
+        gap = gap_at(provenance.at, f"{RUNNING_COMMIT}.branch", identity, text, "running-commit.unknown-branch")
+        yield replace(gap, hint=place.hint, origin="live", unconfigured=not place.is_read, topic=topic)

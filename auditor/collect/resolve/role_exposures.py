@@ -167,13 +167,12 @@ def _check_unread_workflows(
 ) -> Iterator[Gap]:
     """Yield a gap if a job in an unreadable workflow could use the role for production, and others could too."""
     for repository in role.tokens.named_values("repository"):
-        gap = unread.get(repository.lower())
-        for name in (
-            filter(environments.is_production, role.tokens.named_values("environment")) if gap is not None else ()
-        ):
+        if (gap := unread.get(repository.lower())) is None:
+            continue
+        for name in filter(environments.is_production, role.tokens.named_values("environment")):
             token = Token(repository=repository, ref="refs/heads/main", environment=name, workflow="", job_workflow="")
             access = _find_environment_bypass(tokens, token, [name], environments)
-            if gap is not None and isinstance(access, _Access):
+            if isinstance(access, _Access):
                 reason = f"{_describe(access, role)}. It is unknown whether a job uses it for production: {gap.reason}"
                 yield replace(
                     gap, reason=reason, values=(*gap.values, *list_cited(_describe(access, role))), derived=True

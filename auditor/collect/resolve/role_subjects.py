@@ -63,11 +63,8 @@ def resolve_role_subjects(
                 if user.named:
                     place = f"{repositories.uri(at.source)}:{at.line}"
                     places.setdefault(user.job, {}).setdefault(user.at, place)
-    jobs = ((identity, facts["job"][identity], by_login) for identity, by_login in places.items())
-    return [
-        *resolved.items(),
-        *((identity, _with_places(job, by_login)) for identity, job, by_login in jobs),
-    ]
+    jobs = [(identity, _with_places(facts["job"][identity], by_login)) for identity, by_login in places.items()]
+    return [*resolved.items(), *jobs]
 
 
 def _with_places(job: Job, places: dict[At, str]) -> Job:

@@ -4,6 +4,8 @@ registry that no audited repository has, or another revision."""
 from collections.abc import Iterator, Mapping
 from typing import Any
 
+from msgspec.structs import replace
+
 from auditor.model.facts.deliveries import UnreadRevision
 from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import remove_label
@@ -27,19 +29,9 @@ def ask_for_unread_charts(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[Ga
                 "For `auditor check`, add it as a submodule."
             )
             topic = Topic(id=source.question, is_hidden=True)
-            yield gap_at(
-                delivery.at,
-                "workload",
-                identity,
-                reason,
-                "delivery.unread-chart",
-                hint=hint,
-                topic=topic,
-                in_cluster="unread",
-            )
-            yield gap_at(
-                delivery.at, "workload_migration", identity, reason, "delivery.unread-chart", hint=hint, topic=topic
-            )
+            gap = gap_at(delivery.at, "workload", identity, reason, "delivery.unread-chart", hint=hint, topic=topic)
+            yield replace(gap, in_cluster="unread")
+            yield replace(gap, kind="workload_migration")
 
 
 def doubt_unread_revisions(facts: Mapping[str, Mapping[str, Any]]) -> Iterator[Gap]:

@@ -73,20 +73,11 @@ def select_images(references: Iterable[NamedImage], registries: Iterable[str]) -
         if reason:
             path = f"{ROOT}/{name}" if name else ROOT
             reason = f"{reference.by}: {reason}" if reference.by and name else reason
-            gaps.setdefault(
-                path,
-                gap_at(
-                    reference.at,
-                    "image",
-                    path,
-                    sentence(reason),
-                    reference.cause.code if reference.cause else "registry.unknown-image",
-                    values=reference.cause.values if reference.cause else (reference.reference,),
-                    hint=hint,
-                    hint_type="source",
-                    origin="live",
-                ),
-            )
+            gap = gap_at(reference.at, "image", path, sentence(reason), "registry.unknown-image", hint=hint)
+            gap = msgspec.structs.replace(gap, values=(reference.reference,), hint_type="source", origin="live")
+            if cause := reference.cause:
+                gap = msgspec.structs.replace(gap, code=cause.code, values=cause.values)
+            gaps.setdefault(path, gap)
             continue
         if not image.tag and not image.digest:
             image = msgspec.structs.replace(image, tag="latest")

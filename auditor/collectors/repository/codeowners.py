@@ -64,14 +64,6 @@ class CodeOwners(Struct):
     garbled: list[Note] = []
     """Problems with the encoding or line breaks that prevent GitHub from separating the lines."""
 
-    def find_owners(self, path: str) -> Match | None:
-        """Return the last line that matches a file (relative to the root of the git repository). Return None without a
-        match, which differs from a line without owners."""
-        for rule in reversed(self.rules):
-            if rule.pattern.matches(path):
-                return Match(rule.line, rule.owners, rule.certain)
-        return None
-
 
 def parse(data: bytes) -> CodeOwners:
     """Parse a file of at most MAX_BYTES. Errors become notes and never raise."""

@@ -46,7 +46,7 @@ def read_file(
         return CodeOwners(at=at, standing=standing, size=size, loaded=loaded)
     document = context.document(absolute, within=root, limit=codeowners.MAX_BYTES)
     parsed = codeowners.parse(document.data)
-    owned.location, owned.document, owned.lookup = document.at(), document, owner_lookup.OwnerLookup(parsed)
+    owned.location, owned.lookup = document.at(), owner_lookup.OwnerLookup(parsed)
     owned.deciding_paths = (path, *locations.PATHS[: locations.PATHS.index(path)])
     invalid = list(_build_remarks(document, parsed.invalid))
     unspecified = list(_build_remarks(document, parsed.unspecified))

@@ -37,7 +37,8 @@ class OwnerLookup(Struct):
     """The number of comparisons so far."""
 
     def find(self, path: str) -> Match | None:
-        """Return the same result as `CodeOwners.find_owners`. Raises TooManyComparisons."""
+        """Return the last line that matches a file, relative to the root of the Git repository. None without a match,
+        which differs from a line without owners. Raises TooManyComparisons."""
         parent, _, name = path.rpartition("/")
         folder = self._folder(parent)
         best = max(folder.decided, folder.names.get(name, -1))

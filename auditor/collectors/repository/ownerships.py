@@ -7,7 +7,6 @@ from msgspec import Struct
 from auditor.collectors.repository import codeowners, owner_lookup
 from auditor.model import At, Fact, Gap
 from auditor.model.facts.repository import Ownership
-from auditor.readers.text.document import Document
 from auditor.readers.text.files import Unreadable
 
 HINT_READABLE = "Make the file readable for the user who runs the audit."
@@ -18,7 +17,6 @@ class RepositoryOwners(Struct):
 
     location: At
     """The location of the file, or of the repository if there is none."""
-    document: Document | None = None
     lookup: owner_lookup.OwnerLookup | None = None
     """None without CODEOWNERS."""
     error: str = ""

@@ -14,10 +14,10 @@ from auditor.collectors.repository.risk_paths import find_hits
 def test_last_match_wins_and_unowned_is_not_no_match() -> None:
     """A line without owners removes them, which differs from a missing line."""
     owners = parse(b"/a/ @org/one\n/a/b/ @two x@example.com # formerly @evil/team\n/a/b/c/\n")
-    assert owners.find_owners("a/x") == Match(1, ("@org/one",))
-    assert owners.find_owners("a/b/x") == Match(2, ("@two", "x@example.com"))
-    assert owners.find_owners("a/b/c/x") == Match(3, ())
-    assert owners.find_owners("z") is None
+    assert OwnerLookup(owners).find("a/x") == Match(1, ("@org/one",))
+    assert OwnerLookup(owners).find("a/b/x") == Match(2, ("@two", "x@example.com"))
+    assert OwnerLookup(owners).find("a/b/c/x") == Match(3, ())
+    assert OwnerLookup(owners).find("z") is None
     assert not owners.invalid
     assert not owners.unspecified
 
@@ -44,7 +44,7 @@ def test_a_bad_line_is_skipped_and_kept_as_a_note(line: str, word: str | None) -
         assert not owners.invalid
         return
     assert [(note.line, word in note.message) for note in owners.invalid] == [(2, True)]
-    assert owners.find_owners("x") == Match(1, ("@all",))
+    assert OwnerLookup(owners).find("x") == Match(1, ("@all",))
 
 
 LINES = "# owners\n* @all\n/a @b\n"
@@ -69,15 +69,15 @@ def test_an_encoding_or_line_ends_that_github_does_not_read(
     assert [(found.line, found.column) for found in owners.garbled] == ([note[:2]] if note else [])
     assert all(note is not None and note[2] in found.message for found in owners.garbled)
     assert owners.invalid == []
-    assert owners.find_owners("c") == (None if decides is None else Match(decides, ("@all",)))
+    assert OwnerLookup(owners).find("c") == (None if decides is None else Match(decides, ("@all",)))
 
 
 def test_brackets_are_invalid_and_decide_nothing_for_sure() -> None:
     """The owners of files that the line would match literally are unknown."""
     owners = parse(b"* @all\napp/[id]/ @web\n")
     assert [note.line for note in owners.invalid] == [2]
-    assert owners.find_owners("app/[id]/page") == Match(2, ("@web",), certain=False)
-    assert owners.find_owners("app/i/page") == Match(1, ("@all",))
+    assert OwnerLookup(owners).find("app/[id]/page") == Match(2, ("@web",), certain=False)
+    assert OwnerLookup(owners).find("app/i/page") == Match(1, ("@all",))
 
 
 @pytest.mark.parametrize(
@@ -95,10 +95,10 @@ def test_open_questions(line: str, hit: str, miss: str | None) -> None:
     """Undocumented parts are reported. Owners are only unknown if these parts may affect them."""
     owners = parse(line.encode())
     assert [note.line for note in owners.unspecified] == [1]
-    match = owners.find_owners(hit)
+    match = OwnerLookup(owners).find(hit)
     assert match is not None
     assert not match.certain
-    assert miss is None or owners.find_owners(miss) is None
+    assert miss is None or OwnerLookup(owners).find(miss) is None
 
 
 @pytest.mark.parametrize(
@@ -129,15 +129,15 @@ def test_a_path_that_looks_like_a_mistake(line: str, odd: bool) -> None:
 def test_spaces_comments_line_ends_and_marks() -> None:
     """Escaped blanks belong to the pattern. Comments, blank lines, CRLF and a byte order mark have no effect."""
     owners = parse("\ufeff# c\r\n\r\n  with\\ space/\t@a\t@b #x\r\n*.md @c\r\n".encode())
-    assert owners.find_owners("with space/f") == Match(3, ("@a", "@b"))
-    assert owners.find_owners("x.md") == Match(4, ("@c",))
+    assert OwnerLookup(owners).find("with space/f") == Match(3, ("@a", "@b"))
+    assert OwnerLookup(owners).find("x.md") == Match(4, ("@c",))
 
 
 def test_bytes_that_are_no_text_skip_their_line_only() -> None:
     """A line that is not UTF-8 is skipped like other invalid lines."""
     owners = parse(b"* @a\n\xff\xfe @b\n/c @d\n")
     assert [note.line for note in owners.invalid] == [2]
-    assert owners.find_owners("c") == Match(3, ("@d",))
+    assert OwnerLookup(owners).find("c") == Match(3, ("@d",))
 
 
 def test_owner_forms() -> None:

@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from auditor.collectors.repository.codeowners import parse
+from auditor.collectors.repository.codeowners import Match, parse
 from auditor.collectors.repository.owner_lookup import OwnerLookup
 from auditor.collectors.repository.patterns import PatternError, code_owners_pattern, tree_pattern
 
@@ -110,8 +110,10 @@ def test_many_files_at_once(lines: list[tuple[str, str]], paths: list[str]) -> N
     """The result for a file does not depend on earlier lookups."""
     owners = parse("\n".join(f"{pattern} {owner}" for pattern, owner in lines).encode())
     together = OwnerLookup(owners)
-    assert [together.find(path) for path in paths] == [owners.find_owners(path) for path in paths]
-    assert set(together.find_distinct(paths)) == {owners.find_owners(path) for path in paths}
+    last_rules = (next((rule for rule in reversed(owners.rules) if rule.pattern.matches(path)), None) for path in paths)
+    expected = [rule and Match(rule.line, rule.owners, rule.certain) for rule in last_rules]
+    assert [together.find(path) for path in paths] == expected
+    assert set(together.find_distinct(paths)) == set(expected)
 
 
 @pytest.mark.slow

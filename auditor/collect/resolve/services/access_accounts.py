@@ -129,21 +129,10 @@ class AccountFacts:
         elif other := next(self._list_unchecked_repositories(identity, own), ""):
             reason = f"It is unknown whether the writers of `{other}` have a second factor."
         if reason:
-            yield from _copy_gaps(
-                doubt(
-                    reason,
-                    _REQUIRE,
-                    factors.at,
-                    topic=ask("second-factor", of=parent_of(identity), can_confirm=False),
-                ),
-                f"{_COVERAGE}.complete",
-                identity,
-            )
-        name = names[0].partition("/")[0]
-        yield (
-            identity,
-            TwoFactorCoverage(at=factors.at, organization=name, without=without, complete=None if reason else True),
-        )
+            topic = ask("second-factor", of=parent_of(identity), can_confirm=False)
+            yield from _copy_gaps(doubt(reason, _REQUIRE, factors.at, topic=topic), f"{_COVERAGE}.complete", identity)
+        name, complete = names[0].partition("/")[0], None if reason else True
+        yield identity, TwoFactorCoverage(at=factors.at, organization=name, without=without, complete=complete)
 
     def _list_unchecked_repositories(self, organization: str, accounts: set[str]) -> Iterator[str]:
         """Yield the repositories of other owners with a writer among these accounts whose second factor is unknown."""

@@ -72,14 +72,10 @@ class Accounts:
 
     def list_machine_users(self, group: Group) -> list[str]:
         """Return the logins of a group that `scope.machine_accounts` lists."""
-        logins = (
-            account.partition(":")[2] for account in (group.accounts if self._audit.scope.machine_accounts else ())
-        )
-        return sorted(
-            login
-            for login in logins
-            if matches_account(self._audit.scope.machine_accounts, login) and not login.endswith("[bot]")
-        )
+        if not (machines := self._audit.scope.machine_accounts):
+            return []
+        logins = (account.partition(":")[2] for account in group.accounts)
+        return sorted(login for login in logins if matches_account(machines, login) and not login.endswith("[bot]"))
 
     def machine(self, name: str) -> Account:
         """Return the account of a login, or of a deploy key `key:REPOSITORY/TITLE`, whose key is in a secret."""
@@ -161,13 +157,9 @@ class Accounts:
         if actor == "deploy keys":
             return self._deploy_keys(repository, at)
         hint = "Use a team or a built-in role in the rule, and its name instead of its ID in auditor.yaml."
-        unread = doubt(
-            f"It is unknown which accounts `{actor}` in {repository} stands for.",
-            hint,
-            at,
-            topic=ask("actor", actor, of=repository, hidden=True),
-        )
-        return replace(self.group(f"`{actor}`", GITHUB, [], at), unread=unread)
+        reason = f"It is unknown which accounts `{actor}` in {repository} stands for."
+        unread = doubt(reason, hint, at, topic=ask("actor", actor, of=repository, hidden=True))
+        return self.unknown(f"`{actor}`", GITHUB, unread, at)
 
     def pushing_actor(self, repository: str, actor: str, at: At) -> Group:
         """Return the accounts behind an actor that can push. A rule can list users and teams without write access."""
@@ -214,17 +206,7 @@ class Accounts:
             replace(gap, reason=f"{reason} {gap.reason}", topic=gap.topic or topic)
             for gap in self._audit.gaps_around(identity, "team")
         )
-        return replace(
-            self.group(name, GITHUB, [], at),
-            unread=gaps
-            or doubt(
-                reason,
-                _MEMBERS_HINT,
-                at,
-                topic=topic,
-                by="permission",
-            ),
-        )
+        return self.unknown(name, GITHUB, gaps or doubt(reason, _MEMBERS_HINT, at, topic=topic, by="permission"), at)
 
     def _read_team(self, identity: str) -> Group | None:
         team = self._audit.facts["team"].get(identity)

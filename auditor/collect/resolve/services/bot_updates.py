@@ -61,10 +61,8 @@ def _list_updates(
     for how, fix, why in _list_reviews(bot, steps, deployment, own):
         summary = f"Pull requests of `{bot}` {how}, {merger} merges them, and `{deployment.name}` deploys them."
         gaps = (*unread, *why)
-        yield (
-            BotUpdate(author=bot, standard=standard, proven=None if gaps else True, summary=summary, fix=fix, at=at),
-            gaps,
-        )
+        proven = None if gaps else True
+        yield BotUpdate(author=bot, standard=standard, proven=proven, summary=summary, fix=fix, at=at), gaps
 
 
 def _list_reviews(bot: str, steps: Uses, deployment: Job, own: Repository) -> Iterator[tuple[str, str, Unread]]:
@@ -74,11 +72,8 @@ def _list_reviews(bot: str, steps: Uses, deployment: Job, own: Repository) -> It
     mergers += [each for _, use in steps if use.action == "merge" for each in _list_accounts(use, "account", own)]
     for account, unread in mergers:
         if bypasses_reviews(account, branch) or (":?" in account and branch.bypasses):
-            yield (
-                "bypass the required reviews",
-                f"Do not allow the account that merges them to bypass the rules of {branch.name}.",
-                unread,
-            )
+            fix = f"Do not allow the account that merges them to bypass the rules of {branch.name}."
+            yield "bypass the required reviews", fix, unread
     approving = [(job, use) for job, use in steps if use.action == "approve"]
     approvals = dict(each for _, use in approving for each in _list_accounts(use, "approve", own))
     apps = own.settings.list_apps() if bot == RENOVATE else Apps()
@@ -105,11 +100,7 @@ def _list_reviews(bot: str, steps: Uses, deployment: Job, own: Repository) -> It
         )
     if branch.approvals:
         name = f"job `{name_job(approving[0][0])}`" if approving else f"the App `{RENOVATE_APPROVER}`"
-        yield (
-            f"are approved by {name}",
-            f"Do not let {name} approve the updates.",
-            unread,
-        )
+        yield f"are approved by {name}", f"Do not let {name} approve the updates.", unread
     else:
         yield "need no approval", f"Require an approval for pull requests into {branch.name}.", unread
 

@@ -43,6 +43,8 @@ class Branches:
         self.named = cache(self._read_branch)
         template = Branch(name="", writers=self.writers, at=at)
         self.refs = Refs(audit, accounts, self.repository, template, label, lambda: self.default)
+        self.any_branch = Branch(name=f"any branch{label}", type="branches", writers=self.writers, at=at)
+        """The branches that every writer can create."""
 
     @property
     def default(self) -> Branch:
@@ -58,7 +60,7 @@ class Branches:
         """Return the ways to write the branches or tags that a reference stands for. A single tag is taken to exist."""
         ref_type, _, name = ref.partition(" ")
         if ref in {ANY_REF, "branch *", "branch **"}:
-            return [Branch(name=f"any branch{self._label}", type="branches", writers=self.writers, at=self._at)]
+            return [self.any_branch]
         if is_pattern(name):
             known = [other for other in self._production if ref_type == "branch" and is_accepted(ref, other)]
             existing = [branch for other in known for branch in self.resolve(f"branch {other}")]
@@ -79,16 +81,8 @@ class Branches:
         if fact is None:
             gaps = tuple(gap for gap in audit.gaps_around(identity, "branch", "branch_rule") if gap.origin != "history")
             reason = f"The rules for `{name}` in {self.repository} were not read."
-            unread = (
-                self.unhosted
-                or gaps
-                or doubt(
-                    reason,
-                    "Collect the evidence again.",
-                    self._at,
-                    topic=ask("branch", name, "rules", of=self.repository, hidden=True),
-                )
-            )
+            topic = ask("branch", name, "rules", of=self.repository, hidden=True)
+            unread = self.unhosted or gaps or doubt(reason, "Collect the evidence again.", self._at, topic=topic)
             return Branch(name=description, writers=self.writers, unread=unread, at=self._at)
         by_id: dict[str, hosting.BranchRule] = dict(audit.select("branch_rule", id_prefix(identity)))
         rules = list(by_id.values())
@@ -186,33 +180,15 @@ class Branches:
             reason = f"GitHub does not show whether all rules of {branch.name} apply to custom roles and listed actors."
             hint = 'Turn on "Do not allow bypassing the above settings", and remove all actors that can bypass pull requests.'
             requirements = REQUIREMENTS.intersection(possible.requirements)
-            yield self._as_possible(
-                group,
-                requirements,
-                doubt(
-                    reason,
-                    hint,
-                    possible.at,
-                    topic=ask("branch", fact.name, "bypass", of=self.repository, known=possible.actor, hidden=True),
-                ),
-                possible.at,
-            )
-        for bypass in branch.bypasses:
+            topic = ask("branch", fact.name, "bypass", of=self.repository, known=possible.actor, hidden=True)
+            yield self._as_possible(group, requirements, doubt(reason, hint, possible.at, topic=topic), possible.at)
+        reason = "GitHub does not document whether the last push needs an approval if no approvals are required."
+        hint = "Also require an approval in the rule for the last push."
+        for bypass in branch.bypasses if branch.last_push else ():
             remaining = REQUIREMENTS - bypass.requirements
-            if (
-                branch.last_push
-                and "approvals" not in remaining
-                and {"pull request", "last push approved"} <= remaining
-            ):
-                reason = (
-                    "GitHub does not document whether the last push needs an approval if no approvals are required."
-                )
-                unread = doubt(
-                    reason,
-                    "Also require an approval in the rule for the last push.",
-                    bypass.at,
-                    topic=ask("branch", fact.name, "last-push", of=self.repository, known=bypass.actor),
-                )
+            if "approvals" not in remaining and {"pull request", "last push approved"} <= remaining:
+                topic = ask("branch", fact.name, "last-push", of=self.repository, known=bypass.actor)
+                unread = doubt(reason, hint, bypass.at, topic=topic)
                 requirements = bypass.requirements | {"last push approved"}
                 yield self._as_possible(bypass.group, requirements, unread, bypass.at)
 
@@ -230,19 +206,10 @@ def _with_required_teams(branch: Branch, rules: list[hosting.BranchRule]) -> Bra
     if not with_teams:
         return branch
     reason = f"A ruleset for {branch.name} requires approvals of certain teams, which `auditor` does not count."
-    unread = doubt(
-        reason,
-        "Require enough approvals for every pull request, or use code owners.",
-        with_teams[0].at,
-        topic=ask(
-            "branch",
-            branch.name,
-            "team-approvals",
-            of=branch.writers.repository,
-            known=str(branch.approvals),
-            hidden=True,
-        ),
-    )
+    hint = "Require enough approvals for every pull request, or use code owners."
+    repository, approvals = branch.writers.repository, str(branch.approvals)
+    topic = ask("branch", branch.name, "team-approvals", of=repository, known=approvals, hidden=True)
+    unread = doubt(reason, hint, with_teams[0].at, topic=topic)
     if all(review.approvals for review in with_teams):  # a bypass of the approvals then includes these rulesets
         return replace(branch, reviews_unread=unread)
     return replace(branch, unread=(*branch.unread, *unread))

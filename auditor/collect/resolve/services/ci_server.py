@@ -1,6 +1,7 @@
 """Determine the groups, gates and settings of the gocdnext server that runs the pipelines of a repository."""
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cache
 
 from msgspec.structs import replace
 
@@ -35,7 +36,7 @@ class CiServer:
         own = [server for server in servers if len(servers) == 1 or any(server.split("/")[2] in uri for uri in uris)]
         self.identity = own[0] if len(own) == 1 else ""
         """ID of the `ci_server`. Empty if it is unknown."""
-        self._approvers: dict[object, Group] = {}
+        self._approvers = cache(self._read_approvers)
         self.enforced = tuple(self._list_enforced_gates(pipelines)) if self.is_configured else ()
         """Gates that the server adds to every pipeline."""
 
@@ -46,10 +47,7 @@ class CiServer:
 
     def find_approvers(self, groups: Sequence[str], users: Sequence[str], at: At) -> Group:
         """Return who can approve a gate. Without lists, every maintainer can."""
-        key = tuple(groups), tuple(users), at
-        if key not in self._approvers:
-            self._approvers[key] = self._read_approvers(groups, users, at)
-        return self._approvers[key]
+        return self._approvers(tuple(groups), tuple(users), at)
 
     def _read_approvers(self, groups: Sequence[str], users: Sequence[str], at: At) -> Group:
         maintainers = self.role("maintainer", at)
@@ -58,18 +56,13 @@ class CiServer:
         listed = [self._find_group(f"groups/{name}", f"a member of `{name}`", at) for name in groups if name]
         for user in users:
             group = self._accounts.intersection(self._accounts.group(f"`{user}`", GOCDNEXT, [user], at), maintainers)
-            reason = f"It is unknown which accounts in gocdnext have the name `{user}`."
-            by_name = (
-                ()
-                if "@" in user and not user.startswith("sub:")
-                else doubt(
-                    reason,
-                    "Use e-mail addresses or groups in the gate.",
-                    at,
-                    topic=ask("gocdnext", "approvers", known=f"`{user}`", hidden=True),
-                )
-            )
-            listed.append(replace(group, unread=group.unread or by_name))
+            is_address = "@" in user and not user.startswith("sub:")
+            if not is_address and not group.unread:
+                reason = f"It is unknown which accounts in gocdnext have the name `{user}`."
+                hint = "Use e-mail addresses or groups in the gate."
+                topic = ask("gocdnext", "approvers", known=f"`{user}`", hidden=True)
+                group = replace(group, unread=doubt(reason, hint, at, topic=topic))
+            listed.append(group)
         if groups and not listed:
             return self._accounts.group("a member of an empty group", GOCDNEXT, [], at)
         return self._accounts.union(listed or [maintainers])
@@ -140,18 +133,11 @@ class CiServer:
             group = self._accounts.group(name, GOCDNEXT, fact.members, fact.at)
             return replace(group, unread=audit.gaps_around(identity, "server_group.complete"))
         unread = audit.gaps_around(identity, "server_group", "ci_server") if self.is_configured else ()
-        reason = "The users and groups on the gocdnext server were not read."
-        unread = (
-            unread
-            or self._unread
-            or doubt(
-                reason,
-                _HINT,
-                unconfigured=not self.is_configured,
-                topic=ask("" if self.is_configured else "source", "gocdnext", "users", hidden=True),
-                by="source",
-            )
-        )
+        unread = unread or self._unread
+        if not unread:
+            reason = "The users and groups on the gocdnext server were not read."
+            topic = ask("" if self.is_configured else "source", "gocdnext", "users", hidden=True)
+            unread = doubt(reason, _HINT, unconfigured=not self.is_configured, topic=topic, by="source")
         return self._accounts.unknown(name, GOCDNEXT, unread, at)
 
     def _list_enforced_gates(self, pipelines: Collection[str]) -> Iterator[Gate]:
@@ -162,16 +148,8 @@ class CiServer:
         for gate in {gate.name: gate for gate in facts.values()}.values():
             is_everywhere = len(self.projects) < 2 or all(f"{pipeline}/{gate.name}" in facts for pipeline in pipelines)
             reason = f"The compliance policy with `{gate.name}` may not cover all projects of {name} in gocdnext."
-            unread = (
-                ()
-                if is_everywhere
-                else doubt(
-                    reason,
-                    "Apply the policy to all projects.",
-                    gate.at,
-                    topic=ask("gocdnext", "policy", gate.name, hidden=True),
-                )
-            )
+            topic = ask("gocdnext", "policy", gate.name, hidden=True)
+            unread = () if is_everywhere else doubt(reason, "Apply the policy to all projects.", gate.at, topic=topic)
             approvers = self.find_approvers(gate.groups, gate.approvers, gate.at)
             yield Gate(
                 name=gate.name,

@@ -82,9 +82,9 @@ class RepositoryOwners:
     def _find_owner(self, owner: str, at: At) -> Group:
         if owner.startswith("@"):
             name = owner[1:]
-            return (
-                self._accounts.team(name, at) if "/" in name else self._accounts.group(f"`{name}`", GITHUB, [name], at)
-            )
+            if "/" in name:
+                return self._accounts.team(name, at)
+            return self._accounts.group(f"`{name}`", GITHUB, [name], at)
         for names in self._audit.scope.people.values():
             if owner.lower() in map(str.lower, names):
                 return self._accounts.group(f"`{owner}`", GITHUB, names, at)

@@ -1,5 +1,6 @@
 """Determine which references can use an environment on GitHub, and who must approve its jobs."""
 
+from collections.abc import Iterator
 from functools import cache
 from itertools import filterfalse
 
@@ -37,6 +38,16 @@ class Protection(Struct, frozen=True):
     possible: tuple[tuple[str, Unread], ...] = ()
     """Other references that may be allowed, each with why this is unknown."""
 
+    def list_refs(self, *, with_possible: bool = False) -> Iterator[tuple[str, Unread]]:
+        """Yield the allowed references, and any reference if the rules are unread, each with why this is unknown."""
+        yield from ((ref, ()) for ref in self.refs)
+        yield from self.possible if with_possible else ()
+        if self.unread:
+            yield ANY_REF, self.unread
+
+
+UNPROTECTED = Protection((ANY_REF,))
+
 
 class Environments:
     """The environments of one repository."""
@@ -60,7 +71,7 @@ class Environments:
 
     def list_possible_refs(self, name: str) -> list[str]:
         """Return the refs that an environment may allow. Without a name, these are all refs."""
-        protection = self.find(name) if name else Protection((ANY_REF,))
+        protection = self.find(name) if name else UNPROTECTED
         is_unknown = protection.unread or protection.protected_branches
         return [ANY_REF] if is_unknown else [*protection.refs, *(ref for ref, _ in protection.possible)]
 
@@ -103,7 +114,7 @@ class Environments:
         fact, default = self._others.get(name.lower()), (self._branches.default_ref,)
         unread = self._find_gaps(identity, "environment_refs", "environment_refs.refs")
         if fact is None and not unread and self._branches.refs.is_read:
-            return Protection((ANY_REF,))
+            return UNPROTECTED
         reason = f"It is unknown which branches can use environment `{name}`, because it is not in the scope."
         possible = doubt(
             reason, "Add it to `scope.production.environments`.", topic=self._ask(name, "refs"), by="declaration"
@@ -126,7 +137,7 @@ class Environments:
         rules, failed = branches.refs.find_all("branch")
         is_complete = branches.refs.has_all("branch")
         if is_complete and not rules:
-            return Protection((ANY_REF,))
+            return UNPROTECTED
         listed = fact.refs if fact is not None and isinstance(fact.refs, list) else []
         refs = [ref for ref in branches.production_refs if ref in listed or not listed]
         refs += [_as_ref(pattern) for rule in rules if rule.classic for pattern in rule.include]

@@ -119,12 +119,8 @@ class GitOps:
             )
         if item.through == "unknown":
             reason = f"It is unknown how the objects of Argo CD or Flux in {item.repository} reach the cluster."
-            return doubt(
-                reason,
-                "Require reviews in this repository, or add the object that deploys it.",
-                item.at,
-                topic=ask("gitops", "delivery", of=item.repository, hidden=True),
-            )
+            hint = "Require reviews in this repository, or add the object that deploys it."
+            return doubt(reason, hint, item.at, topic=ask("gitops", "delivery", of=item.repository, hidden=True))
         if item.type == "image" and item.origin == "registry" and self._may_verify_signers:
             reason = f"It is unknown whether admission policies reject `{item.source}` if a new branch builds it."
             return doubt(

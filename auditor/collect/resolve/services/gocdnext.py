@@ -11,7 +11,7 @@ from auditor.analysis.people.permissions import Fix, Gate, Job, Unread
 from auditor.collect.resolve.hosting import PULL_REQUEST
 from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.ci_server import GATE_LIMITS, CiServer
-from auditor.collect.resolve.services.credentials.gocdnext_tokens import list_trusts, select_token_holders
+from auditor.collect.resolve.services.credentials.gocdnext_tokens import list_trusts
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG
 from auditor.collect.resolve.services.repository import Repository
@@ -27,19 +27,53 @@ from auditor.model.place import At
 class GocdnextJobs:
     """Adds the paths through the gocdnext jobs of a repository. `deploying`: its pipelines that change production."""
 
-    select_token_holders = staticmethod(select_token_holders)
-
     def __init__(self, repository: Repository, deploying: Collection[str]) -> None:
         self._repository, self._server = repository, CiServer(repository, deploying)
         self._secrets: dict[str, At] = {}
         """The secrets with which the added jobs deploy."""
 
     def add(self, paths: ServicePaths, item: SelectedJob, later: tuple[Gate, ...]) -> list[Job]:
-        """Add the runs of a job, and return them."""
+        """Add each kind of run of a job, and return them. `later`: gates in another repository that follow it."""
+        repository, server = self._repository, self._server
         if item.job.authentication == "secret":
             deployments = (each for each in item.changes if each.verb == "deploy")
             self._secrets |= {each.credential: each.at for each in deployments if each.credential}
-        return add_gocdnext_job(paths, item, self._repository, self._server, later)
+        branches, pipeline = repository.branches, repository.pipelines.get(item.job.pipeline)
+        folder = pipeline.file.removeprefix(f"{repository.name}/").rpartition("/")[0] if pipeline is not None else ""
+        if item.job.id_tokens and not list_trusts(repository.name, repository.audit):
+            paths.not_evaluated.add(TRUST_POLICIES)
+        template = Job(
+            name=item.name,
+            credential=item.credential,
+            credential_name=item.credential_name,
+            source=branches.default,
+            definition=branches.default,
+            trigger=MANUALLY,
+            starters=server.role("maintainer", item.job.at),
+            gates=_list_gates(item, repository, server),
+            unread=item.unread,
+            at=(item.secret or item.job).at,
+        )
+        runs = list(_list_runs(item.job.pipeline, repository, {item.job.pipeline}))
+        jobs = [] if any(ref == branches.default_ref and not unread for ref, _, unread in runs) else [template]
+        for ref, start, unread in runs:
+            is_request = start.cause == "pull_request"
+            gates = _list_gates(item, repository, server, has_labels=True) if is_request else template.gates
+            run = replace(
+                template, trigger=describe_trigger(start), starters=None, gates=gates, unread=item.unread + unread
+            )
+            fix = None if ref in branches.production_refs else _limit_trigger(item, start, repository)
+            protected = branches.default if fix is not None else None
+            jobs += [
+                replace(run, source=replace(branch, fix=fix), protected=protected) for branch in branches.resolve(ref)
+            ]
+        if (setting := server.find_request_definitions()) is not None and not item.credential:
+            jobs += _with_request_definition(template, *setting, item, repository)
+        jobs = [replace(job, gates=(*job.gates, *later)) for job in jobs]
+        for job in jobs:
+            for owned in repository.with_owners(job, folder or "."):
+                paths.add(owned, item.job.pipeline)
+        return jobs
 
     def add_server_access(self, paths: ServicePaths) -> None:
         """Add the permissions on the server. Call this after all jobs were added."""
@@ -52,46 +86,6 @@ class GocdnextJobs:
             paths.gate_limits.update(GATE_LIMITS if any(not gate.unread for gate in server.enforced) else ())
         else:
             paths.not_evaluated.add(SERVER_SETTINGS)
-
-
-def add_gocdnext_job(
-    paths: ServicePaths, item: SelectedJob, repository: Repository, server: CiServer, later: tuple[Gate, ...]
-) -> list[Job]:
-    """Add each kind of run of a job, and return them. `later`: gates in another repository that follow it."""
-    branches, pipeline = repository.branches, repository.pipelines.get(item.job.pipeline)
-    folder = pipeline.file.removeprefix(f"{repository.name}/").rpartition("/")[0] if pipeline is not None else ""
-    if item.job.id_tokens and not list_trusts(repository.name, repository.audit):
-        paths.not_evaluated.add(TRUST_POLICIES)
-    template = Job(
-        name=item.name,
-        credential=item.credential,
-        credential_name=item.credential_name,
-        source=branches.default,
-        definition=branches.default,
-        trigger=MANUALLY,
-        starters=server.role("maintainer", item.job.at),
-        gates=_list_gates(item, repository, server),
-        unread=item.unread,
-        at=(item.secret or item.job).at,
-    )
-    runs = list(_list_runs(item.job.pipeline, repository, {item.job.pipeline}))
-    jobs = [] if any(ref == branches.default_ref and not unread for ref, _, unread in runs) else [template]
-    for ref, start, unread in runs:
-        is_request = start.cause == "pull_request"
-        gates = _list_gates(item, repository, server, has_labels=True) if is_request else template.gates
-        run = replace(
-            template, trigger=describe_trigger(start), starters=None, gates=gates, unread=item.unread + unread
-        )
-        fix = None if ref in branches.production_refs else _limit_trigger(item, start, repository)
-        protected = branches.default if fix is not None else None
-        jobs += [replace(run, source=replace(branch, fix=fix), protected=protected) for branch in branches.resolve(ref)]
-    if (setting := server.find_request_definitions()) is not None and not item.credential:
-        jobs += _with_request_definition(template, *setting, item, repository)
-    jobs = [replace(job, gates=(*job.gates, *later)) for job in jobs]
-    for job in jobs:
-        for owned in repository.with_owners(job, folder or "."):
-            paths.add(owned, item.job.pipeline)
-    return jobs
 
 
 def _list_runs(identity: str, repository: Repository, seen: set[str]) -> Iterator[tuple[str, pipelines.Start, Unread]]:
@@ -181,11 +175,8 @@ def _with_request_definition(
     """Return the job as the pipeline file of a pull request defines it, unless the cloud rejects such runs."""
     if item.job.authentication == "identity":
         trusts = list_trusts(repository.name, repository.audit)
-        if (
-            trusts
-            and all(map(_rejects_requests, trusts))
-            and not repository.audit.gaps(repository.name, "federation_trust")
-        ):
+        is_rejected = trusts and all(map(_rejects_requests, trusts))
+        if is_rejected and not repository.audit.gaps(repository.name, "federation_trust"):
             return []
         reason = f"It is unknown whether the cloud accepts the token of `{item.name}` in the run of a pull request."
         unread = unread or doubt(
@@ -196,7 +187,7 @@ def _with_request_definition(
         )
     text = "Do not let pull requests run their own pipeline files."
     fix = Fix(control="pipelines.reviewed_definition_only", text=text, at=at)
-    any_branch = replace(repository.branches.resolve(ANY_REF)[0], fix=fix, at=at)
+    any_branch = replace(repository.branches.any_branch, fix=fix, at=at)
     return [replace(template, definition=any_branch, protected=template.source, unread=template.unread + unread)]
 
 

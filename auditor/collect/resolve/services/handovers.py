@@ -94,16 +94,8 @@ class Handovers:
                 continue
             is_received = any(image.trace.kind != "literal" for touch in changes for image in touch.images)
             reason = f"It is unknown whether `{identity}`, which this repository starts, deploys its code."
-            unread = (
-                ()
-                if is_received
-                else doubt(
-                    reason,
-                    "Pass the digest of the image to the workflow.",
-                    dispatch.at,
-                    topic=ask("dispatch", identity.replace("#", "/")),
-                )
-            )
+            hint, topic = "Pass the digest of the image to the workflow.", ask("dispatch", identity.replace("#", "/"))
+            unread = () if is_received else doubt(reason, hint, dispatch.at, topic=topic)
             gates = (
                 *self._list_environment_gates(identity, job, target),
                 *self.find_review(SelectedJob(identity, job, changes)),

@@ -1,6 +1,6 @@
 """Find the permissions that the count of people leaves out: those of deploy keys, Apps and invited accounts."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable
 from typing import Any
 
 from auditor.analysis.people.permissions import Group, Unread
@@ -27,18 +27,11 @@ def list_other_access(audit: Audit, repository: str) -> tuple[list[Holding], lis
         fact = audit.facts[kind].get(identity)
         if fact is None:
             gaps = audit.gaps_around(identity, kind)
-            unread.append(
-                (
-                    system,
-                    doubt(
-                        f"The {what} were not read. {gaps[0].reason if gaps else ''}".rstrip(),
-                        topic=ask(what, of=repository, hidden=True),
-                    ),
-                )
-            )
+            reason = f"The {what} were not read. {gaps[0].reason if gaps else ''}".rstrip()
+            unread.append((system, doubt(reason, topic=ask(what, of=repository, hidden=True))))
         return fact
 
-    def add(permission: Permission, name: str, accounts: Iterator[str], at: At, state: GrantState = "granted") -> None:
+    def add(permission: Permission, name: str, accounts: Iterable[str], at: At, state: GrantState = "granted") -> None:
         if members := frozenset(map(str.lower, accounts)):
             system = min(members).partition(":")[0]
             group = Group(name=name, system=system, accounts=members, repository=repository, at=at)
@@ -51,7 +44,7 @@ def list_other_access(audit: Audit, repository: str) -> tuple[list[Holding], lis
         for permission, (needs, name) in _APP_PERMISSIONS.items():
             if not needs.isdisjoint(app.writes):
                 state: GrantState = "granted" if app.all_repositories else "possible"
-                add(permission, name, iter([f"{GITHUB}:{app.slug}[bot]"]), app.at, state)
+                add(permission, name, [f"{GITHUB}:{app.slug}[bot]"], app.at, state)
     if invited := audit.facts["invitations"].get(join_id(repository, "access")):  # an invitation is no access yet
         writers, administrators = (
             (f"{GITHUB}:{login}" for login in logins) for logins in (invited.writers, invited.administrators)

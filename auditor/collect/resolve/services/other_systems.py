@@ -23,7 +23,7 @@ from auditor.analysis.scope.services import (
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.production_jobs import SYSTEM_KEY_HINT, is_system_key, list_changes
 from auditor.collect.resolve.services.records import Records
-from auditor.collect.resolve.services.refs import ANY_REF, of_environment
+from auditor.collect.resolve.services.refs import of_environment
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import WORKFLOWS, ServicePaths
 from auditor.collect.resolve.services.triggers import ON_PUSH, ON_TAG
@@ -135,12 +135,8 @@ class OtherSystems:
             for key in fact.names if fact.type == "secrets" and fact.level != "environment" else ():
                 if key.name not in used and is_system_key(key.name, system.name):
                     reason = f"A workflow on any branch can read `{key.name}`, a secret of the {fact.level}, and may deploy with it."
-                    gaps += doubt(
-                        reason,
-                        SYSTEM_KEY_HINT,
-                        key.at,
-                        topic=ask("secret", key.name, of=self._name, known=f"{fact.level} {key.updated or ''}"),
-                    )
+                    topic = ask("secret", key.name, of=self._name, known=f"{fact.level} {key.updated or ''}")
+                    gaps += doubt(reason, SYSTEM_KEY_HINT, key.at, topic=topic)
         return gaps
 
     def _list_declared(self, system: OtherSystem, repository: Repository) -> Iterator[Job]:
@@ -152,18 +148,9 @@ class OtherSystems:
             closest = did_you_mean(system.branch, branches.refs.list_existing("branch"))
             hint = closest or f"Set `branch` to the branch that {system.name} deploys."
             at = self._service and self._audit.scope.places.get(f"services.{self._service.name}:branch")
-            yield _build_unproven(
-                system.name,
-                doubt(
-                    reason,
-                    hint,
-                    at or system.at,
-                    topic=ask("other-system", "branch", can_confirm=False),
-                    by="declaration",
-                ),
-                repository,
-                system.at,
-            )
+            topic = ask("other-system", "branch", can_confirm=False)
+            unread = doubt(reason, hint, at or system.at, topic=topic, by="declaration")
+            yield _build_unproven(system.name, unread, repository, system.at)
             system = replace(system, branch="")
         elif not system.branch and not system.tags:  # the name of the default branch is unknown
             system = replace(system, branch=branches.default_ref.removeprefix("branch "))
@@ -217,11 +204,8 @@ def list_assumptions(services: Mapping[str, Service], scope: Scope) -> Iterator[
 
 def _ask(entry: str, system: OtherSystem | None = None) -> Topic:
     """Return the question about the system in an entry of `services`. Only a confirmation settles it."""
-    topic = ask("other-system", of=entry, hidden=True)
-    if system is None:
-        return topic
-    known = "\n".join([system.name, system.branch, *system.tags])
-    return replace(topic, known=known)
+    known = "" if system is None else "\n".join([system.name, system.branch, *system.tags])
+    return ask("other-system", of=entry, known=known, hidden=True)
 
 
 def _list_deployments(system: OtherSystem, repository: Repository) -> Iterator[Job]:
@@ -245,6 +229,5 @@ def _restrict_tags(pattern: str, system: OtherSystem) -> Fix:
 
 
 def _build_unproven(name: str, unread: Unread, repository: Repository, at: At) -> Job:
-    """Return a path on which any branch may reach production."""
-    source = repository.branches.resolve(ANY_REF)[0]
-    return Job(name=name, source=source, trigger=ON_PUSH, other_system=True, unread=unread, at=at)
+    """Return a path on which another system may deploy any branch."""
+    return replace(repository.build_unproven(name, unread, at), other_system=True)

@@ -6,7 +6,7 @@ from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Gate, Job, Unread
+from auditor.analysis.people.permissions import Gate, Unread
 from auditor.analysis.scope.services import get_process
 from auditor.collect.resolve.gaps import UNREAD_PIPELINES
 from auditor.collect.resolve.services import bot_updates, changed_deliveries, cluster_access, clusters, gitops, packages
@@ -32,10 +32,9 @@ from auditor.collect.resolve.services.production_jobs import (
     rate_as_deployment,
     select_jobs,
 )
-from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import UNHELD, Holding, ServicePaths
-from auditor.collect.resolve.services.triggers import ON_PUSH, describe_trigger
+from auditor.collect.resolve.services.triggers import describe_trigger
 from auditor.model.facts import pipelines
 from auditor.model.facts.actions import ProductionImage
 from auditor.model.facts.services import UNREAD_FILES, Administrators
@@ -43,7 +42,6 @@ from auditor.model.ids import container_of, id_prefix
 
 if TYPE_CHECKING:
     from auditor.collect.resolve.services.credentials.role_access import RoleAccess
-    from auditor.collect.resolve.services.gocdnext import GocdnextJobs
     from auditor.collect.resolve.services.workflows import WorkflowJobs
 
 type _GatedJob = tuple[SelectedJob, tuple[Gate, ...]]
@@ -74,12 +72,6 @@ class PathFinder:
         return gitops.GitOps(self._audit, self._handovers)
 
     @cached_property
-    def _gocdnext(self) -> type[GocdnextJobs]:
-        from auditor.collect.resolve.services.gocdnext import GocdnextJobs
-
-        return GocdnextJobs
-
-    @cached_property
     def _workflows(self) -> WorkflowJobs:
         from auditor.collect.resolve.services.workflows import WorkflowJobs
 
@@ -97,7 +89,9 @@ class PathFinder:
         jobs = audit.open_jobs(name)
         selected, deployed = select_jobs(jobs, audit), self._deployed.get(name, [])
         if any(item.job.product == "gocdnext" for item in selected):
-            selected += self._gocdnext.select_token_holders(name, selected, jobs, audit)
+            from auditor.collect.resolve.services.credentials.gocdnext_tokens import select_token_holders
+
+            selected += select_token_holders(name, selected, jobs, audit)
         others = OtherSystems(audit, name)
         unread, paths.not_evaluated = others.divide_gaps(audit.gaps(name, *UNREAD_PIPELINES))
         unread += self._unread_manifests.get(name, ())
@@ -141,8 +135,7 @@ class PathFinder:
         others.add_paths(paths, jobs, repository)
         unread = (*unread, *self._unread_manifests.get("", ()))
         if gaps := (*unread, *audit.gaps_around(name, "service"), *self._handovers.explain_unread_receivers(senders)):
-            source = repository.branches.resolve(ANY_REF)[0]
-            paths.add(Job(name=UNREAD_FILES, source=source, trigger=ON_PUSH, unread=gaps, at=repository.at))
+            paths.add(repository.build_unproven(UNREAD_FILES, gaps, repository.at))
         self._check_deployments(paths, [] if deployed or dispatches or others.systems else selected, repository)
         _add_tag_creations(paths, jobs, repository)
         self._machines.add_to(paths, jobs, repository)
@@ -205,8 +198,11 @@ class PathFinder:
         return ()
 
     def _add_jobs(self, paths: ServicePaths, selected: list[_GatedJob], repository: Repository) -> None:
-        in_gocdnext = {item.job.pipeline for item, _ in selected if item.job.product == "gocdnext"}
-        gocdnext = self._gocdnext(repository, in_gocdnext) if in_gocdnext else None
+        gocdnext = None
+        if in_gocdnext := {item.job.pipeline for item, _ in selected if item.job.product == "gocdnext"}:
+            from auditor.collect.resolve.services.gocdnext import GocdnextJobs
+
+            gocdnext = GocdnextJobs(repository, in_gocdnext)
         for item, later in selected:
             paths.namespaces.update(clusters.list_namespaces(item.changes, self._audit.scope))
             paths.not_evaluated.update(list_uncounted_images(item.job, item.changes))
@@ -262,7 +258,7 @@ def _add_tag_creations(paths: ServicePaths, jobs: Mapping[str, pipelines.Job], r
     branches = repository.branches
     creators = [job for job in jobs.values() if job.tag_creations]
     exposed = [job for job in creators if job.product == "GitHub Actions" and job.secrets and not job.environment]
-    source = branches.resolve(ANY_REF)[0] if exposed else branches.default
+    source = branches.any_branch if exposed else branches.default
     creator = next(iter(exposed or creators), None)
     by_tag = [job for job in paths.jobs if job.source.type == "tags"]
     for job in [job for job in by_tag if job.source.pushers is not None or job.other_system]:

@@ -157,15 +157,9 @@ class Records:
             )
         if unlisted:
             reason = f"{_describe(unlisted)} The job that made this record does not count as production."
-            gaps += doubt(
-                reason,
-                _UNLISTED_HINT,
-                unlisted[-1][1].at,
-                topic=ask(
-                    "deployments", "unlisted-job", known=" ".join(sorted({it.workflow or "" for _, it in unlisted}))
-                ),
-                by="declaration",
-            )
+            workflows = sorted({record.workflow or "" for _, record in unlisted})
+            topic = ask("deployments", "unlisted-job", known=" ".join(workflows))
+            gaps += doubt(reason, _UNLISTED_HINT, unlisted[-1][1].at, topic=topic, by="declaration")
         if (of_jobs := [item for item in recent if item[1].maker == "job"]) and not self._has_files:
             reason = f"{_describe(of_jobs)} The workflows of {self._name} were not read."
             gaps += doubt(

@@ -192,6 +192,12 @@ class Refs:
         strictest, default = max(reviews, key=lambda review: review.approvals), self._default()
         has_last_push = any(review.last_push for review in reviews)
         is_uncounted = any(rule.required_teams for rule in ref.rules) or (has_last_push and not strictest.approvals)
+        workflows_unread, reviews_unread = default.workflows_unread, Unread()
+        if not default.approvals:
+            question = f"whether workflows can approve pull requests into {name}"
+            workflows_unread = self._doubt(question, ref.name, "workflow-approvals")
+        if is_uncounted:
+            reviews_unread = self._doubt(f"how many approvals {name} requires", ref.name, "approvals")
         return replace(
             branch,
             pull_request=True,
@@ -200,15 +206,9 @@ class Refs:
             last_push=has_last_push and bool(strictest.approvals),
             code_owner_review=any(review.code_owners for review in reviews),
             workflows_approve=default.workflows_approve,
-            workflows_unread=default.workflows_unread
-            if default.approvals
-            else self._doubt(
-                f"whether workflows can approve pull requests into {name}", ref.name, "workflow-approvals"
-            ),
+            workflows_unread=workflows_unread,
             bypasses=tuple(self._list_bypasses(ref)),
-            reviews_unread=self._doubt(f"how many approvals {name} requires", ref.name, "approvals")
-            if is_uncounted
-            else (),
+            reviews_unread=reviews_unread,
             at=strictest.at,
         )
 
@@ -293,23 +293,16 @@ class Refs:
             return (), hidden
         gaps = list_gaps("ref_rules.complete") if fact else self._audit.gaps_around(identity, "ref_rules")
         reason = f"The rules for {what} in {self._repository} were not read{' completely' if fact else ''}."
-        hint = "Add it to `scope.production.branches`."
-        return self._audit.explain_unhosted(self._repository) or gaps or doubt(
-            reason,
-            hint,
-            self._template.at,
-            topic=ask("ref", what, "rules", of=self._repository, hidden=True),
-            by="declaration",
-        ), hidden
+        topic = ask("ref", what, "rules", of=self._repository, hidden=True)
+        unread = doubt(
+            reason, "Add it to `scope.production.branches`.", self._template.at, topic=topic, by="declaration"
+        )
+        return self._audit.explain_unhosted(self._repository) or gaps or unread, hidden
 
     def _doubt(self, question: str, ref: str, aspect: str) -> Unread:
-        hint = _HINTS.get(aspect, _RULESET_HINT)
-        return doubt(
-            f"In {self._repository}, it is unknown {question}.",
-            hint,
-            self._template.at,
-            topic=ask("ref", ref, aspect, of=self._repository, hidden=True),
-        )
+        reason, hint = f"In {self._repository}, it is unknown {question}.", _HINTS.get(aspect, _RULESET_HINT)
+        topic = ask("ref", ref, aspect, of=self._repository, hidden=True)
+        return doubt(reason, hint, self._template.at, topic=topic)
 
 
 def _select(rules: list[RefRule], is_match: Callable[[str], bool]) -> tuple[RefRule, ...]:

@@ -5,7 +5,7 @@ from functools import cached_property
 
 from msgspec.structs import replace
 
-from auditor.analysis.people.permissions import Branch, Group, Job
+from auditor.analysis.people.permissions import Branch, Group, Job, Unread
 from auditor.analysis.plan_limits import find_limit
 from auditor.analysis.scope.services import get_process
 from auditor.collect.resolve.services import code_owners
@@ -19,6 +19,7 @@ from auditor.collect.resolve.services.plans.stages import is_for_other_stage
 from auditor.collect.resolve.services.production_jobs import list_changes
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.settings import Settings
+from auditor.collect.resolve.services.triggers import ON_PUSH
 from auditor.model.facts import pipelines as facts
 from auditor.model.facts.hosting import Change
 from auditor.model.place import At
@@ -154,6 +155,10 @@ class Repository:
         """Yield the paths through branches or tags that are deployed without a pipeline file."""
         for branch in self.branches.resolve(ref):
             yield from self.with_owners(Job(name=name, source=branch, trigger=trigger, starters=starters, at=at))
+
+    def build_unproven(self, name: str, unread: Unread, at: At) -> Job:
+        """Return a path on which any branch may reach production."""
+        return Job(name=name, source=self.branches.any_branch, trigger=ON_PUSH, unread=unread, at=at)
 
     def with_owners(self, job: Job, folder: str = "") -> Iterator[Job]:
         """Yield a job with the code owners of the content and of the pipeline files in `folder`. If files may have no

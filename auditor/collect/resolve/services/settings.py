@@ -198,15 +198,12 @@ class Settings:
         return any(event not in policy.events and _covers(policy, path) for policy in setting.policies or ())
 
     def _doubt_selection(self, app: Installation) -> Unread:
-        reason = f"GitHub does not show whether the App `{app.slug}` is installed for {self._branches.repository}."
+        if app.all_repositories:
+            return ()
+        repository = self._branches.repository
+        reason = f"GitHub does not show whether the App `{app.slug}` is installed for {repository}."
         hint = "Store its key in an environment that only production branches can use."
-        return (
-            ()
-            if app.all_repositories
-            else doubt(
-                reason, hint, app.at, topic=ask("app", app.slug, "installed", of=self._branches.repository, hidden=True)
-            )
-        )
+        return doubt(reason, hint, app.at, topic=ask("app", app.slug, "installed", of=repository, hidden=True))
 
     def _find(self, store: StoreType, level: StoreLevel, name: str, environment: str = "") -> Stored:
         fact, unread = self._look_up("stored_names", names_id(self._branches.repository, store, level, environment))

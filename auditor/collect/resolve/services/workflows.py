@@ -14,7 +14,7 @@ from auditor.collect.resolve.services.credentials.private_forks import add_fork_
 from auditor.collect.resolve.services.credentials.stored_secrets import add_shared_secrets
 from auditor.collect.resolve.services.credentials.unknown_logins import list_unknown_logins
 from auditor.collect.resolve.services.credentials.workflow_credentials import Credentials
-from auditor.collect.resolve.services.environments import Protection
+from auditor.collect.resolve.services.environments import UNPROTECTED, Protection
 from auditor.collect.resolve.services.plans.job_refs import describe_refs, select_allowed
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, ANY_TAG, intersect
@@ -49,10 +49,46 @@ class WorkflowJobs:
         self._credentials = Credentials(audit)
 
     def add(self, paths: ServicePaths, item: SelectedJob, repository: Repository, later: tuple[Gate, ...]) -> list[Job]:
-        """Add the runs of a job and the other users of its secrets. Return the runs."""
-        runs = add_workflow_job(paths, item, repository, self._credentials, later)
+        """Add each kind of run that has the credentials of a job, and the other users of its secrets. Return the runs.
+        `later`: gates in another repository that follow the job."""
+        runs = list(dict.fromkeys(_list_runs(item, repository)))
+        own_refs = list(dict.fromkeys(run.ref for run in runs)) or [repository.branches.default_ref]
+        entrances, not_evaluated = self._credentials.find(item, repository, own_refs)
+        paths.not_evaluated.update(filter(None, [not_evaluated]))
+        in_file, added = _list_needed_gates(item, repository), list[Job]()
+        for entrance in (*entrances, *list_unknown_logins(item)):
+            protection = repository.environments.find(entrance.environment) if entrance.environment else None
+            paths.not_evaluated.update([OTHER_BRANCHES] if protection and protection.protected_branches else [])
+            gates = [*in_file, *(protection.gates if protection is not None else ())]
+            if entrance.secret and item.job.unknown_environment:  # a secret of the repository needs no environment
+                gates = [replace(gate, kept_by_server=False) for gate in gates]
+            if item.job.environment.lower() not in {"", entrance.environment.lower()}:  # the change can remove it
+                gates += [replace(gate, kept_by_server=False) for gate in _gates_of(item.job.environment, repository)]
+            template = Job(
+                name=item.name,
+                credential=item.credential,
+                credential_name=item.credential_name,
+                source=repository.branches.default,
+                trigger=ON_PUSH,
+                gates=(*gates, *later),
+                at=(item.secret or item.role or item.job).at,
+            )
+            for ref, unread in _list_allowed_refs(entrance, protection):
+                template = replace(template, unread=(*item.unread, *unread))
+                fix = entrance.fix or _restrict(entrance.environment, protection, item, runs, repository)
+                for job in _build_jobs(template, ref, runs, fix, repository):
+                    for owned in repository.with_owners(job, WORKFLOWS):
+                        paths.add(owned, item.job.pipeline, entrance.secret if owned.protected else "")
+                        added.append(owned)
+                if ref == ANY_REF:
+                    fork = replace(template, gates=(*(gate for gate in gates if gate.kept_by_server), *later))
+                    is_token = not entrance.secret and item.job.authentication in {"identity", "token"}
+                    is_proven = bool(entrance.secret) and protection is None
+                    add_fork_path(
+                        paths, fork, repository, "write tokens" if is_token else "secrets", is_proven=is_proven
+                    )
         add_shared_secrets(paths, item, repository, later)
-        return runs
+        return added
 
     def add_unknown_deployment(self, paths: ServicePaths, items: list[SelectedJob], repository: Repository) -> None:
         """Add a possible path if the environments reject all deployments, because production then changes in another way."""
@@ -68,54 +104,7 @@ class WorkflowJobs:
             "Allow the deploying branch in the environment, or start the job on a branch that the environment allows."
         )
         unread = doubt(reason, hint, job.at, topic=ask("job", name, "rejected", can_confirm=False))
-        source = repository.branches.resolve(ANY_REF)[0]
-        paths.add(Job(name=name, source=source, trigger=ON_PUSH, unread=unread, at=job.at))
-
-
-def add_workflow_job(
-    paths: ServicePaths,
-    item: SelectedJob,
-    repository: Repository,
-    credentials: Credentials,
-    later: tuple[Gate, ...] = (),
-) -> list[Job]:
-    """Add each kind of run that has the credentials of a job, and return them. `later`: gates in another repository that
-    follow it."""
-    runs = list(dict.fromkeys(_list_runs(item, repository)))
-    own_refs = list(dict.fromkeys(run.ref for run in runs)) or [repository.branches.default_ref]
-    entrances, not_evaluated = credentials.find(item, repository, own_refs)
-    paths.not_evaluated.update(filter(None, [not_evaluated]))
-    in_file, added = _list_needed_gates(item, repository), list[Job]()
-    for entrance in (*entrances, *list_unknown_logins(item)):
-        protection = repository.environments.find(entrance.environment) if entrance.environment else None
-        paths.not_evaluated.update([OTHER_BRANCHES] if protection and protection.protected_branches else [])
-        gates = [*in_file, *(protection.gates if protection is not None else ())]
-        if entrance.secret and item.job.unknown_environment:  # a secret of the repository needs no environment
-            gates = [replace(gate, kept_by_server=False) for gate in gates]
-        if item.job.environment.lower() not in {"", entrance.environment.lower()}:  # the change can remove it
-            gates += [replace(gate, kept_by_server=False) for gate in _gates_of(item.job.environment, repository)]
-        template = Job(
-            name=item.name,
-            credential=item.credential,
-            credential_name=item.credential_name,
-            source=repository.branches.default,
-            trigger=ON_PUSH,
-            gates=(*gates, *later),
-            at=(item.secret or item.role or item.job).at,
-        )
-        for ref, unread in _list_allowed_refs(entrance, protection):
-            template = replace(template, unread=(*item.unread, *unread))
-            fix = entrance.fix or _restrict(entrance.environment, protection, item, runs, repository)
-            for job in _build_jobs(template, ref, runs, fix, repository):
-                for owned in repository.with_owners(job, WORKFLOWS):
-                    paths.add(owned, item.job.pipeline, entrance.secret if owned.protected else "")
-                    added.append(owned)
-            if ref == ANY_REF:
-                fork = replace(template, gates=(*(gate for gate in gates if gate.kept_by_server), *later))
-                is_token = not entrance.secret and item.job.authentication in {"identity", "token"}
-                is_proven = bool(entrance.secret) and protection is None
-                add_fork_path(paths, fork, repository, "write tokens" if is_token else "secrets", is_proven=is_proven)
-    return added
+        paths.add(repository.build_unproven(name, unread, job.at))
 
 
 def _list_runs(item: SelectedJob, repository: Repository) -> Iterator[_Run]:
@@ -166,11 +155,7 @@ def _gates_of(environment: str, repository: Repository) -> tuple[Gate, ...]:
 
 def _list_allowed_refs(entrance: Entrance, protection: Protection | None) -> Iterator[tuple[str, Unread]]:
     """Yield the references that both the credentials and the environment allow, each with why this is unknown."""
-    allowed: list[tuple[str, Unread]] = [
-        (ref, ()) for ref in (protection.refs if protection is not None else [ANY_REF])
-    ]
-    possible = [(ANY_REF, protection.unread)] if protection is not None and protection.unread else []
-    for allowed_ref, unread in (*allowed, *(protection.possible if protection else ()), *possible):
+    for allowed_ref, unread in (protection or UNPROTECTED).list_refs(with_possible=True):
         if (ref := intersect(allowed_ref, entrance.ref)) is not None:
             yield ref, (*entrance.unread, *unread, *(entrance.unreviewed if ref == ANY_REF else ()))
 

@@ -67,10 +67,8 @@ class CloudRoles:
             if True in names and _find_token(role, item, repository, is_named=True) is None:
                 reason = f"Job `{item.name}` names {role.label}, but no condition was found that accepts the job."
                 hint = "Add the subject (`sub`) of the job to the trust policy, or correct the role in the job."
-                yield Entrance(
-                    ANY_REF,
-                    unread=doubt(reason, hint, role.first.at, topic=ask_about_role(role, "job", item.name)),
-                )
+                topic = ask_about_role(role, "job", item.name)
+                yield Entrance(ANY_REF, unread=doubt(reason, hint, role.first.at, topic=topic))
             elif None in names:
                 entrances = self.check_role(role, item, repository, is_named=False)
                 yield from (_as_possible(entrance, item, role) for entrance in entrances)
@@ -231,7 +229,5 @@ def _list_accepted_refs(role: Role, token: Token, own: Token) -> dict[str, bool]
 
 def _as_possible(entrance: Entrance, item: SelectedJob, role: Role) -> Entrance:
     reason = f"It is unknown whether job `{item.name}` uses {role.label} for production."
-    return replace(
-        entrance,
-        unread=entrance.unread or doubt(reason, _NAME_HINT, item.job.at, topic=ask_about_role(role, "job", item.name)),
-    )
+    unread = entrance.unread or doubt(reason, _NAME_HINT, item.job.at, topic=ask_about_role(role, "job", item.name))
+    return replace(entrance, unread=unread)

@@ -36,19 +36,9 @@ def select_token_holders(
         elif possible:
             trust = possible[0]
             reason = f"It is unknown whether `{trust.resource}` gives job `{job.name}` access to production."
-            holders.append(
-                SelectedJob(
-                    identity,
-                    job,
-                    unread=doubt(
-                        reason,
-                        _HINT,
-                        trust.at,
-                        topic=ask("role", trust.resource, "job", local_name(identity), hidden=True),
-                    ),
-                    trust=trust,
-                )
-            )
+            topic = ask("role", trust.resource, "job", local_name(identity), hidden=True)
+            unread = doubt(reason, _HINT, trust.at, topic=topic)
+            holders.append(SelectedJob(identity, job, unread=unread, trust=trust))
     return holders
 
 

@@ -11,7 +11,6 @@ from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import list_writes
 from auditor.collect.resolve.services.inputs.writes import describe, list_uses
-from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.settings import NOT_RECORDED
 from auditor.model.facts import pipelines
@@ -78,22 +77,16 @@ def list_holdings(
         yield Holding(writers, action, fix, use.at, needs="environments", settings=settings)
     elif job is not None:
         limits.update([NOT_RECORDED] if stored.place == "not recorded" else [])
-        unread = stored.unread or (
-            ()
-            if environment
-            else doubt(
-                f"It is unknown who can read {secret}.",
-                fix,
-                use.at,
-                topic=ask("secret", use.secret, "readers", of=repository.name, hidden=True),
-            )
-        )
+        unread = stored.unread
+        if not unread and not environment:
+            topic = ask("secret", use.secret, "readers", of=repository.name, hidden=True)
+            unread = doubt(f"It is unknown who can read {secret}.", fix, use.at, topic=topic)
         if unread:
             yield Holding(writers, action, fix, use.at, unread, needs="environments")
         if environment:
             fix = f"Allow only branches with required reviews to use environment `{environment}` of {repository.name}."
             yield from (_hold(each, action, fix, use.at) for each in list_environment_users(environment, repository))
-            yield from _list_input_writers(use, job, repository, others, secret)
+            yield from _list_input_writers(job, repository, others, secret)
 
 
 def _list_in_environments(use: AccountUse, repository: Repository) -> Iterator[Holding]:
@@ -137,16 +130,8 @@ def _list_services(use: AccountUse, job: pipelines.Job, repository: Repository) 
             {"approve" if use.action == "approve" else "merge", "account", "any account"}
         )
         action = f"can have {name} {use.action} a pull request as {{}}"
-        yield Holding(
-            writers,
-            action,
-            fix,
-            use.at,
-            doubt(
-                reason, fix, use.at, topic=ask("job", name_job(job), use.action, of=repository.name, known=use.secret)
-            ),
-            limit,
-        )
+        topic = ask("job", name_job(job), use.action, of=repository.name, known=use.secret)
+        yield Holding(writers, action, fix, use.at, doubt(reason, fix, use.at, topic=topic), limit)
 
 
 def name_job(job: pipelines.Job) -> str:
@@ -157,8 +142,7 @@ def name_job(job: pipelines.Job) -> str:
 def list_environment_users(environment: str, repository: Repository) -> Iterator[SingleWriters]:
     """Yield the people who can run their own code in an environment without a second person."""
     protection = repository.environments.find(environment)
-    refs = [*((ref, ()) for ref in protection.refs), *([(ANY_REF, protection.unread)] if protection.unread else [])]
-    for ref, unread in refs:
+    for ref, unread in protection.list_refs():
         for branch in repository.branches.resolve(ref):
             groups = list(_list_single_writers(branch))
             for gate in (gate for gate in protection.gates if not gate.unread):
@@ -173,7 +157,7 @@ def list_environment_users(environment: str, repository: Repository) -> Iterator
 
 
 def _list_input_writers(
-    use: AccountUse, job: pipelines.Job, repository: Repository, others: Handovers, secret: str
+    job: pipelines.Job, repository: Repository, others: Handovers, secret: str
 ) -> Iterator[Holding]:
     """Yield the members who can change an input of a job that has the key."""
     gates = repository.environments.find(job.environment).gates
@@ -187,23 +171,15 @@ def _list_input_writers(
 def _list_single_writers(branch: Branch) -> Iterator[SingleWriters]:
     """Yield the people who can change a branch alone."""
     if not branch.pull_request or branch.fresh_approvals + branch.last_push - bool(branch.workflows_approve) <= 1:
-        reason = f"It is unknown whether a code owner must review each change of {branch.name}."
-        hint = "Require 1 approval, and an approval of the last push."
-        if branch.last_push:
-            hint = 'Turn off "Allow GitHub Actions to create and approve pull requests", or require 2 approvals.'
-        by_owners = (
-            doubt(
-                reason,
-                hint,
-                branch.at,
-                topic=ask("branch", branch.name, "code-owner-review", of=branch.writers.repository),
-            )
-            if branch.code_owner_review
-            else ()
-        )
-        yield SingleWriters(
-            branch.pushers or branch.writers, branch.unread or branch.reviews_unread or by_owners, branch
-        )
+        unread = branch.unread or branch.reviews_unread
+        if branch.code_owner_review and not unread:
+            reason = f"It is unknown whether a code owner must review each change of {branch.name}."
+            hint = "Require 1 approval, and an approval of the last push."
+            if branch.last_push:
+                hint = 'Turn off "Allow GitHub Actions to create and approve pull requests", or require 2 approvals.'
+            topic = ask("branch", branch.name, "code-owner-review", of=branch.writers.repository)
+            unread = doubt(reason, hint, branch.at, topic=topic)
+        yield SingleWriters(branch.pushers or branch.writers, unread, branch)
     for bypass in branch.bypasses:
         if not bypass.requirements.isdisjoint({"pull request", "approvals"}):
             needed = KeyBypass(branch.writers.repository, bypass)

@@ -105,11 +105,8 @@ def _by_declaration(slug: str, branch: Branch, repository: Repository) -> Iterat
 
 def _by_rights(slug: str, rights: list[Right], branch: Branch, repository: Repository) -> Machine:
     """Return an App that may act for every writer. The count adds the answers that keep it."""
-    hosted, app, used = (
-        repository.branches.repository,
-        repository.apps.installed.get(slug),
-        repository.apps.used.get(slug, {}),
-    )
+    hosted = repository.branches.repository
+    app, used = repository.apps.installed.get(slug), repository.apps.used.get(slug, {})
     owner, verbs = hosted.partition("/")[0], join_words([_VERBS[right] for right in rights], "or")
     reason = f"It is unknown whether a writer can have the App `{slug}` {verbs} another person's pull request."
     if used:

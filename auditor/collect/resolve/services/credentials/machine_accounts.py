@@ -111,18 +111,9 @@ def _list_key_grants(identity: Identity, repository: Repository) -> Iterator[Gra
         yield from list_grants(identity._replace(type="token"), repository, set())
     elif identity.writes and (title or keys is None):
         reason = "GitHub does not document who can approve a pull request after a deploy key has pushed to it."
-        yield Grant(
-            account,
-            "a deploy key",
-            frozenset({"push"}),
-            unread
-            or doubt(
-                reason,
-                _STORE_HINT,
-                topic=ask("deploy-keys", "last-push", of=name, known=identity.secret),
-                needs="environments",
-            ),
-        )
+        topic = ask("deploy-keys", "last-push", of=name, known=identity.secret)
+        unread = unread or doubt(reason, _STORE_HINT, topic=topic, needs="environments")
+        yield Grant(account, "a deploy key", frozenset({"push"}), unread)
 
 
 def _list_app_grants(identity: Identity, repository: Repository, limits: set[str], is_used: bool) -> Iterator[Grant]:
@@ -162,19 +153,7 @@ def _grant_permissions(app: App, unread: Unread) -> Iterator[Grant]:
         rights.add("approve")
     elif "pull_requests" in app.writes:
         reason = f"GitHub does not document whether approvals of {name} count, because it cannot write contents."
-        yield Grant(
-            login,
-            name,
-            frozenset({"approve"}),
-            (
-                *unread,
-                *doubt(
-                    reason,
-                    _STORE_HINT,
-                    app.at,
-                    needs="environments",
-                    topic=ask("app", app.slug, "approvals", known=" ".join(sorted(app.writes))),
-                ),
-            ),
-        )
+        topic = ask("app", app.slug, "approvals", known=" ".join(sorted(app.writes)))
+        undocumented = doubt(reason, _STORE_HINT, app.at, needs="environments", topic=topic)
+        yield Grant(login, name, frozenset({"approve"}), (*unread, *undocumented))
     yield Grant(login, name, frozenset(rights), unread)

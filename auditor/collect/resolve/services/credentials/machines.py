@@ -21,7 +21,6 @@ from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.evidence.compressed import with_entries
 from auditor.model.facts import pipelines
 from auditor.model.facts.machines import AccountUse
-from auditor.model.gap import Gap
 from auditor.model.ids import local_name, repository_of
 from auditor.model.place import At
 from auditor.words import plural
@@ -142,7 +141,7 @@ class Machines:
             for grant in list_grants(identity, repository, limits, is_used=is_used):
                 for holding in holdings:
                     rights = grant.rights if holding.limit is None else grant.rights & holding.limit
-                    unread = tuple(_locate(gap, holding.at) for gap in grant.unread)
+                    unread = locate_gaps(grant.unread, holding.at)
                     if holding.limit == frozenset({"push"}) and identity.type in {"user", "token", "deploy key"}:
                         rights, unread = holding.limit, ()  # the step shows that its account can push
                     if rights:
@@ -195,8 +194,9 @@ def _find_target(use: AccountUse, own: str, audit: Audit) -> str:
     return own if "$" in use.repository else audit.repositories.find(use.repository, own)
 
 
-def _locate(gap: Gap, at: At) -> Gap:
-    return gap if gap.source else replace(gap, source=at.source, line=at.line)
+def locate_gaps(gaps: Unread, at: At) -> Unread:
+    """Return the gaps with this location, unless they have their own."""
+    return tuple(gap if gap.source else replace(gap, source=at.source, line=at.line) for gap in gaps)
 
 
 def _can_matter(machine: Machine, job: Job) -> bool:

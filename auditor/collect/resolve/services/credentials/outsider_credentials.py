@@ -4,7 +4,7 @@ Each entry gets a copy of the service's jobs in which only the outsider acts, as
 """
 
 from collections.abc import Iterator, Mapping
-from functools import cache, cached_property
+from functools import cached_property
 from itertools import islice
 
 from msgspec import Struct
@@ -23,7 +23,7 @@ from auditor.collect.resolve.services.credentials.machine_accounts import (
     identify,
     list_grants,
 )
-from auditor.collect.resolve.services.credentials.machines import Machines
+from auditor.collect.resolve.services.credentials.machines import Machines, locate_gaps
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import list_writes, outsiders
 from auditor.collect.resolve.services.inputs.writes import Write, describe, list_outsider_inputs, list_uses
@@ -34,7 +34,7 @@ from auditor.collect.resolve.services.triggers import MANUALLY, describe_trigger
 from auditor.model.facts import pipelines
 from auditor.model.facts.machines import AccountUse
 from auditor.model.facts.services import UNREAD_FILES
-from auditor.model.ids import branch_id, id_prefix, join_id
+from auditor.model.ids import branch_id, join_id
 from auditor.model.place import At
 
 MAX_PAIRS = 10_000
@@ -47,20 +47,6 @@ _WITHOUT_WORKFLOW = frozenset({"ref", "release", "starter"})
 """Origins of the inputs that an account can change without a workflow of its own."""
 
 
-class _Entry(Struct, frozen=True):
-    """A job that an outsider controls without a member."""
-
-    job: pipelines.Job
-    repository: Repository
-    write: Write
-    input: JobInput
-    unread: Unread
-
-    @property
-    def holder(self) -> _Holder:
-        return _Holder(self.job, self.repository, self.write.branch.writers, self.input, self.unread)
-
-
 class _Holder(Struct, frozen=True):
     """Outsiders who have the credentials of a job."""
 
@@ -69,6 +55,12 @@ class _Holder(Struct, frozen=True):
     group: Group
     input: JobInput
     unread: Unread = ()
+
+
+class _Entry(_Holder, frozen=True, kw_only=True):
+    """A job that an outsider controls without a member."""
+
+    write: Write
 
 
 class _Account(Struct, frozen=True):
@@ -83,7 +75,6 @@ class OutsiderCredentials:
 
     def __init__(self, audit: Audit, others: Handovers, machines: Machines) -> None:
         self._audit, self._others, self._machines = audit, others, machines
-        self._entries = cache(self._read_entries)
 
     def add_to(
         self, paths: ServicePaths, jobs: Mapping[str, pipelines.Job], published: list[SelectedJob], own: Repository
@@ -97,8 +88,7 @@ class OutsiderCredentials:
         for name in dict.fromkeys(job.source.writers.repository for job in existing):
             is_own = name == own.branches.repository
             target = own if is_own else self._others.other(name, own.at)
-            groups = [list(_list_accounts(each.holder, target)) for each in holders]
-            groups += [list(_list_accounts(each, target)) for each in _list_forks(jobs, own)]
+            groups = [list(_list_accounts(each, target)) for each in (*holders, *_list_forks(jobs, own))]
             groups += [list(_list_approvers(job, own)) for job in jobs.values() if is_own and job.accounts]
             reached = [job for job in existing if job.source.writers.repository == name]
             paths.jobs += _copy_jobs(reached, jobs, list(filter(None, groups)), own)
@@ -110,13 +100,12 @@ class OutsiderCredentials:
 
     @cached_property
     def _with_keys(self) -> list[_Entry]:
-        return [entry for name in self._key_holders for entry in self._entries(name)]
+        return [entry for name in self._key_holders for entry in self._read_entries(name)]
 
     def _read_entries(self, name: str) -> list[_Entry]:
-        jobs = dict(self._audit.select("job", id_prefix(name)))
-        return [
-            e for job in list(jobs.values())[:1] for e in self._list_entries(jobs, self._others.other(name, job.at))
-        ]
+        jobs = self._audit.read_repository("job", name)
+        first = next(iter(jobs.values()), None)
+        return [] if first is None else list(self._list_entries(jobs, self._others.other(name, first.at)))
 
     def _list_entries(self, jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[_Entry]:
         if not any(each.outsiders or each.origin == "runner" for job in jobs.values() for each in job.inputs or ()):
@@ -143,7 +132,8 @@ class OutsiderCredentials:
                         entered=write.use.input.entered or write.use.input.at,
                         at=use.input.at,
                     )
-                    yield _Entry(job, own, write, named, (*write.unread, *(gap for g in gates for gap in g.unread)))
+                    unread = (*write.unread, *(gap for gate in gates for gap in gate.unread))
+                    yield _Entry(job, own, write.branch.writers, named, unread, write=write)
 
 
 def _list_forks(jobs: Mapping[str, pipelines.Job], own: Repository) -> Iterator[_Holder]:
@@ -178,9 +168,8 @@ def _list_accounts(entry: _Holder, target: Repository) -> Iterator[_Account]:
         named = own.audit.repositories.find(use.repository, own.name) if "$" not in use.repository else own.name
         is_used = own.audit.hosted_name(named) == target.branches.repository
         identity = identify(use, own, target) or Identity("token", secret=use.secret, repository=target.name)
-        if (identity.repository and not is_used) or own.settings.find_secret(
-            use.secret, job.environment
-        ).place == "nowhere":
+        is_elsewhere = identity.repository and not is_used
+        if is_elsewhere or own.settings.find_secret(use.secret, job.environment).place == "nowhere":
             continue
         grants = [
             (each, _edits_workflows(each, target)) for each in list_grants(identity, target, set(), is_used=is_used)
@@ -211,13 +200,12 @@ def _list_scopes(job: pipelines.Job, own: Repository) -> tuple[set[str], Unread]
         is_read_only = setting.value == "read" if setting is not None else branch and branch.read_only_token
         if is_read_only:
             return set(), ()
-        reason = f"It is unknown whether the token of job `{name_job(job)}` can write."
-        unread = (
-            ()
-            if is_read_only is False
-            else unread
-            or doubt(reason, "Set its `permissions`.", job.at, topic=ask("actions", "token", of=own.name, hidden=True))
-        )
+        if is_read_only is False:
+            unread = ()
+        elif not unread:
+            reason = f"It is unknown whether the token of job `{name_job(job)}` can write."
+            topic = ask("actions", "token", of=own.name, hidden=True)
+            unread = doubt(reason, "Set its `permissions`.", job.at, topic=topic)
     is_all = not {"*", "default"}.isdisjoint(job.token_writes)
     return {*_SCOPES, "pull-requests", "packages"} if is_all else set(job.token_writes), unread
 
@@ -238,12 +226,8 @@ def _list_approvers(job: pipelines.Job, own: Repository) -> Iterator[_Account]:
     events = {start.event for start in own.list_starts(job)}.intersection(_FOR_REQUESTS) - {*(job.closed_events or ())}
     events = {event for event in events if not own.settings.blocks(job.pipeline, event)}
     gates = outsiders.list_gates(job, own) if uses and events else None
-    if (
-        job.excludes_forks
-        or gates is None
-        or not all(gate.unread for gate in gates)
-        or not outsiders.accepts_forks(own)
-    ):
+    has_no_gate = gates is not None and all(gate.unread for gate in gates)
+    if job.excludes_forks or not has_no_gate or not outsiders.accepts_forks(own):
         return
     name = f"`{name_job(job)}`"
     reason = f"It is unknown which pull requests of outsiders job {name} accepts."
@@ -257,15 +241,9 @@ def _list_approvers(job: pipelines.Job, own: Repository) -> Iterator[_Account]:
             if right in grant.rights or is_writer:
                 rights = {right, *(grant.rights & {"account"} if use.action == "merge" else ())}
                 action = f"can have {name} {right} it as {grant.name}"
-                limited, unread = (
-                    grant._replace(rights=frozenset(rights)),
-                    doubt(
-                        reason,
-                        fix.text,
-                        use.at,
-                        topic=ask("job", name_job(job), "outsiders", of=own.name, known=use.action),
-                    ),
-                )
+                limited = grant._replace(rights=frozenset(rights))
+                topic = ask("job", name_job(job), "outsiders", of=own.name, known=use.action)
+                unread = doubt(reason, fix.text, use.at, topic=topic)
                 yield _Account(_build(limited, action, outsiders.find_group(own), entry, unread, use.at, own), True)
 
 
@@ -277,9 +255,7 @@ def _build(
         holders=holders,
         rights=grant.rights,
         action=action,
-        unread=tuple(
-            gap if gap.source else replace(gap, source=at.source, line=at.line) for gap in (*unread, *grant.unread)
-        ),
+        unread=locate_gaps((*unread, *grant.unread), at),
         fix=entry.fix,
         entry=entry,
         at=at,
@@ -307,17 +283,13 @@ def _copy_jobs(
 def _build_unproven(job: Job, machine: Machine) -> Job:
     """Return a path on which an outsider may use a job without any other person."""
     reason = f"The service has more than {MAX_PAIRS:,} pairs of a path and a job that outsiders control."
+    hint = "Remove the credentials from the jobs that outsiders control."
     return Job(
         name=job.name,
         source=Branch(name="a fork", type="branches", writers=machine.holders, at=machine.at),
         trigger=job.trigger,
         input=machine.entry and replace(machine.entry, name="a branch that this person may change", actor="outsider"),
-        unread=doubt(
-            reason,
-            "Remove the credentials from the jobs that outsiders control.",
-            machine.at,
-            topic=ask("outsiders", "limit", can_confirm=False),
-        ),
+        unread=doubt(reason, hint, machine.at, topic=ask("outsiders", "limit", can_confirm=False)),
         at=job.at,
     )
 

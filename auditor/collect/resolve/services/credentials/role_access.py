@@ -16,6 +16,7 @@ from auditor.collect.resolve.role_users import Role
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.credentials.cloud_roles import CloudRoles, ask_about_role, list_accepted_runs
 from auditor.collect.resolve.services.credentials.workload_roles import WorkloadRoles
+from auditor.collect.resolve.services.environments import UNPROTECTED
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF, intersect
@@ -62,11 +63,10 @@ class RoleAccess:
                 found += self._add_administrator(paths, user, (role, grant, unread), own)
             if others[MAX_ADMINISTRATORS:]:
                 reason = f"More than {MAX_ADMINISTRATORS} other roles can change the workloads of job `{user.name}`."
-                unread, source = (
-                    doubt(reason, _HINT, user.job.at, topic=ask("job", user.name, "other-roles", can_confirm=False)),
-                    own.branches.resolve(ANY_REF)[0],
+                unread = doubt(
+                    reason, _HINT, user.job.at, topic=ask("job", user.name, "other-roles", can_confirm=False)
                 )
-                paths.add(Job(name=user.name, source=source, trigger=ON_PUSH, unread=unread, at=user.job.at))
+                paths.add(own.build_unproven(user.name, unread, user.job.at))
             for item in found:
                 if item.identity not in seen or (item.entrances and item.identity not in changing):
                     seen.add(item.identity)
@@ -95,19 +95,10 @@ class RoleAccess:
             for identity, job in self._appliers[name]:
                 if (is_certain := self._applies(job, folder.removeprefix(name).strip("/") or ".")) is not False:
                     reason = f"It is unknown whether job `{job.name}` applies the trust policy of {role.label}."
-                    unread = (
-                        ()
-                        if is_certain
-                        else doubt(
-                            reason,
-                            "Write the folder into the job.",
-                            job.at,
-                            topic=ask("job", local_name(identity), "applies", role.first.resource, of=name),
-                        )
-                    )
-                    item = SelectedJob(
-                        identity, job, unread=unread, permission=f"access to the trust policy of {role.label}"
-                    )
+                    topic = ask("job", local_name(identity), "applies", role.first.resource, of=name)
+                    unread = () if is_certain else doubt(reason, "Write the folder into the job.", job.at, topic=topic)
+                    permission = f"access to the trust policy of {role.label}"
+                    item = SelectedJob(identity, job, unread=unread, permission=permission)
                     entrances = self._roles.list_all_entrances(item, self._find_repository(name, own))
                     yield replace(item, entrances=entrances)
 
@@ -133,10 +124,8 @@ class RoleAccess:
         accounts = {item.account for item in own} - {""} or {
             a for login in logins for a in _ACCOUNT.findall(login.role)
         }
-        folders, clouds = (
-            {(item.folder, item.variant) for item in own},
-            {login.cloud for login in user.job.cloud_logins},
-        )
+        folders = {(item.folder, item.variant) for item in own}
+        clouds = {login.cloud for login in user.job.cloud_logins}
 
         def compare(item: RoleInstallation, account: str) -> bool | None:
             return account in accounts if account and accounts else (item.folder, item.variant) in folders or None
@@ -144,38 +133,32 @@ class RoleAccess:
         for role, item in self._administrators:
             is_same = compare(item, item.account)
             is_other = is_same is False or (is_same is None and role.first.serves == "another")
-            if role.first.cloud in clouds and not is_other:
+            if role.first.cloud not in clouds or is_other:
+                continue
+            unread: Unread = ()
+            if not is_same or item.limited:
                 reason = (
                     f"It is unknown whether `{item.administers}` lets {role.label} administer production's account."
                 )
-                yield (
-                    role,
-                    item.administers,
-                    ()
-                    if is_same and not item.limited
-                    else doubt(
-                        reason, _HINT, role.first.at, topic=ask_about_role(role, "administers", item.administers)
-                    ),
-                )
+                topic = ask_about_role(role, "administers", item.administers)
+                unread = doubt(reason, _HINT, role.first.at, topic=topic)
+            yield role, item.administers, unread
         for role, item, grant, is_cluster, is_certain in self._workload_roles.select(user, own):
             is_same = compare(item, "" if "$" in grant.account else grant.account or item.account)
             if is_cluster and names_production(grant.cluster):  # a cluster can accept roles of other accounts
                 is_same = is_same is not False or (item.folder, item.variant) in folders or None
             is_same = True if grant.platform and is_cluster else is_same
             is_other = is_same is None and not is_cluster and role.first.serves == "another"
-            if role.first.cloud in clouds and is_same is not False and not is_other:
+            if role.first.cloud not in clouds or is_same is False or is_other:
+                continue
+            unread = ()
+            if not (is_same and is_certain) or grant.limited:
                 reason = (
                     f"It is unknown whether `{grant.name}` lets {role.label} change the workloads of job `{user.name}`."
                 )
                 hint = "Limit the permission to other namespaces, or accept only protected branches."
-                is_proven = is_same and is_certain and not grant.limited
-                yield (
-                    role,
-                    grant.name,
-                    ()
-                    if is_proven
-                    else doubt(reason, hint, role.first.at, topic=ask_about_role(role, "workloads", grant.name)),
-                )
+                unread = doubt(reason, hint, role.first.at, topic=ask_about_role(role, "workloads", grant.name))
+            yield role, grant.name, unread
 
     def _add_administrator(
         self, paths: ServicePaths, user: SelectedJob, administrator: tuple[Role, str, Unread], own: Repository
@@ -192,12 +175,8 @@ class RoleAccess:
         at = role.first.at
         fix = Fix(control="", text=f"Remove `{grant}` from {role.label}, or accept only protected branches.", at=at)
         used = JobInput(name=f"an account in which {role.label} has `{grant}`", fix=fix, entered=at, at=at)
-        possible = doubt(
-            f"It is unknown which runs can use {role.label}, which has `{grant}`.",
-            _HINT,
-            at,
-            topic=ask_about_role(role, "runs"),
-        )
+        reason = f"It is unknown which runs can use {role.label}, which has `{grant}`."
+        possible = doubt(reason, _HINT, at, topic=ask_about_role(role, "runs"))
         names = role.tokens.repositories()
         for name in () if users else sorted(names or [own.name]):
             repository = self._find_repository(name, own)
@@ -205,9 +184,8 @@ class RoleAccess:
                 repository=name, ref=ANY_BRANCH, environment="", workflow=OTHER_WORKFLOW, job_workflow=OTHER_WORKFLOW
             )
             for (environment, ref), is_certain in (list_accepted_runs(role, token) or {("", ANY_REF): False}).items():
-                rules = repository.environments.find(environment) if environment else None
-                refs: list[tuple[str, Unread]] = [(allowed, ()) for allowed in (rules.refs if rules else [ANY_REF])]
-                for allowed, gaps in (*refs, *([(ANY_REF, rules.unread)] if rules and rules.unread else [])):
+                rules = repository.environments.find(environment) if environment else UNPROTECTED
+                for allowed, gaps in rules.list_refs():
                     common = intersect(allowed, ref)
                     for branch in repository.branches.resolve(common) if common is not None else ():
                         reasons = (*unread, *gaps, *repository.branches.unhosted, *(() if is_certain else possible))
@@ -215,7 +193,7 @@ class RoleAccess:
                             name=user.name,
                             source=branch,
                             trigger=ON_PUSH,
-                            gates=rules.gates if rules else (),
+                            gates=rules.gates,
                             input=used,
                             unread=reasons,
                             at=user.job.at,

@@ -12,7 +12,6 @@ from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.credentials.private_forks import add_fork_path
 from auditor.collect.resolve.services.production_jobs import SelectedJob
-from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.collect.resolve.services.settings import ANY_NAME, ENVIRONMENT_SECRETS, Stored
@@ -47,7 +46,7 @@ def add_shared_secrets(paths: ServicePaths, item: SelectedJob, repository: Repos
         action = f"read{{s}} the secrets of the {_name_places(secrets)} with a workflow on a new branch"
         at = next((secret.at for secret in job.secrets if secret.name in secrets), job.at)
         named = JobInput(name=name, action=action, fix=fix, entered=fix.at, at=at)
-        source, unread = repository.branches.resolve(ANY_REF)[0], (*item.unread, *unread)
+        source, unread = repository.branches.any_branch, (*item.unread, *unread)
         path = Job(name=item.name, source=source, trigger=ON_PUSH, gates=later, input=named, unread=unread, at=at)
         paths.add(path)
         add_fork_path(paths, path, repository, "secrets", is_proven=True)

@@ -98,16 +98,8 @@ class Credentials:
         )
         fix = Fix(control="pipelines.pr_never_publishes", text=text, at=job.at, needs="environments")
         own = [Entrance(ref, fix=fix if ref == ANY_REF else None) for ref in own_refs]
-        return [
-            *own,
-            Entrance(
-                ANY_REF,
-                unread=item.unread
-                or doubt(
-                    reason, hint, job.at, topic=ask("job", item.name, "credentials", known=job.environment, hidden=True)
-                ),
-            ),
-        ], ""
+        topic = ask("job", item.name, "credentials", known=job.environment, hidden=True)
+        return [*own, Entrance(ANY_REF, unread=item.unread or doubt(reason, hint, job.at, topic=topic))], ""
 
     def _withhold(self, secret: Secret, item: SelectedJob) -> Fix:
         """Return how to withhold a secret from a job. Production can run the same lines, and then still needs it."""

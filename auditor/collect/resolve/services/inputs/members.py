@@ -147,15 +147,8 @@ def _write(use: Use, action: str, fix: str, unread: Unread = ()) -> Write:
         fix = f"Move the values from `{name_of(use)}` into a reviewed file. Pass a description with `--set-literal` or `strenv`."
     elif use.input.type == "runner":  # the person also needs access to a runner
         reason = f"`{name_of(use)}` selects the runner. It is unknown who controls the runners that it can select."
-        unread = (
-            *unread,
-            *doubt(
-                reason,
-                "Write the labels in `runs-on`.",
-                use.input.at,
-                topic=ask_about_input(use, "runner", hidden=True),
-            ),
-        )
+        topic = ask_about_input(use, "runner", hidden=True)
+        unread += doubt(reason, "Write the labels in `runs-on`.", use.input.at, topic=topic)
     return by_any_writer(use, use.repository, action, replace(use.fix(fix), edits=_pass_in_env(use)), unread)
 
 

@@ -55,13 +55,8 @@ def _list_writers(use: Use, fix: Fix) -> Iterator[Write]:
     unread = repository.branches.unhosted if repository is not use.repository else ()
     if "$" in use.input.ref + use.input.repository:
         reason = f"The files do not show which version of {describe(use)} the job uses."
-        yield by_any_writer(
-            use,
-            use.repository,
-            f"change{{s}} `{name_of(use)}`",
-            fix,
-            doubt(reason, fix.text, use.input.at, topic=ask_about_input(use, hidden=True)),
-        )
+        unread = doubt(reason, fix.text, use.input.at, topic=ask_about_input(use, hidden=True))
+        yield by_any_writer(use, use.repository, f"change{{s}} `{name_of(use)}`", fix, unread)
         return
     for branch in repository.branches.resolve(_complete(use.input.ref, repository)):
         yield Write(use=use, branch=branch, owner=repository, is_visible=use.input.fixed, fix=fix, unread=unread)

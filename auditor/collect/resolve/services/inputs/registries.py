@@ -61,11 +61,8 @@ def list_publishers(use: Use) -> Iterator[Write]:
     else:
         text = f"Accept only a digest for `{name_of(use)}`, and first run `gh attestation verify` with `--source-ref`."
     is_tag = use.input.type == "image" and not use.input.fixed and use.job is not None
-    if (
-        use.input.type == "image"
-        and use.job is not None
-        and any(has_trait(each.tool, "tags_only") for each in use.job.touches or ())
-    ):
+    touches = (use.job and use.job.touches) or ()
+    if use.input.type == "image" and any(has_trait(each.tool, "tags_only") for each in touches):
         is_tag = False  # the tool cannot deploy a digest, and a waiver does not change the number of people
         text = _limit_publishers(title if "/" in use.input.name else "the image", name, publishers, use)
     fix = use.fix(show_names(text, use.repository.name), "digests.deploy_by_digest" if is_tag else "")

@@ -38,13 +38,12 @@ def list_runner_users(use: Use, list_writes: _ListWrites) -> Iterator[Write]:
     groups = [group for group in groups if named in {"", group.name.lower()}]
     matching = [(group, runners) for group in groups if (runners := _match(group, labels, is_named=bool(named)))]
     for group, runners in matching:
-        if own := [runner for runner in runners if not runner.hosted]:
-            yield from (
-                _list_workflow_writers(use, group, list_writes)
-                if group.restricted
-                else [_by_writer(use, _doubt(use, own))]
-            )
-            yield from () if group.restricted else _list_outsiders(use, group, own, list_writes)
+        own = [runner for runner in runners if not runner.hosted]
+        if own and group.restricted:
+            yield from _list_workflow_writers(use, group, list_writes)
+        elif own:
+            yield _by_writer(use, _doubt(use, own))
+            yield from _list_outsiders(use, group, own, list_writes)
     if not matching and (unread or not is_recorded) and _runs_pull_requests(use):
         reason = f"Pull requests also use {describe(use)}. It is unknown whether each job gets a new, isolated machine."
         write = _by_writer(use, unread or doubt(reason, _FIX, use.input.at, topic=_ask(use, "isolation")))
@@ -129,11 +128,8 @@ def _list_outsiders(use: Use, group: RunnerGroup, runners: list[Runner], list_wr
     for name in names[:1]:
         other = use.find_repository(name)
         reason = f"The public repository {name} can use {describe(use)}. Its settings for forks were not read."
-        unread = (
-            ()
-            if other.settings.find_setting("forks")[0]
-            else doubt(reason, _FIX, group.at, topic=_ask(use, "forks", name))
-        )
+        is_read = other.settings.find_setting("forks")[0]
+        unread = () if is_read else doubt(reason, _FIX, group.at, topic=_ask(use, "forks", name))
         elsewhere = _BY_FORK.replace("request", f"request in {name}")
         yield from outsiders.by_fork(
             replace(write, action=elsewhere, unread=write.unread + unread), other, is_public=True
@@ -151,23 +147,9 @@ def _list_unregistered(use: Use, groups: list[RunnerGroup], labels: set[str]) ->
         reason = f"`{provider}` operates {describe(use)}, and can change what its jobs do."
         hint = f'Use a runner that GitHub hosts, or add "{provider}" to `scope.trusted_owners` in auditor.yaml.'
         if not matches_any(map(str.lower, use.repository.audit.scope.trusted_owners or ()), provider):
-            write = _by_writer(
-                use,
-                doubt(
-                    reason,
-                    hint,
-                    use.input.at,
-                    topic=ask(
-                        "runner-provider",
-                        provider,
-                        of=name_owner(use),
-                        answers=(
-                            trust_owner(use, provider),
-                            Answer(type="edit", text="Use a runner that GitHub hosts."),
-                        ),
-                    ),
-                ),
-            )
+            answers = (trust_owner(use, provider), Answer(type="edit", text="Use a runner that GitHub hosts."))
+            topic = ask("runner-provider", provider, of=name_owner(use), answers=answers)
+            write = _by_writer(use, doubt(reason, hint, use.input.at, topic=topic))
             yield replace(write, actor="third_party", action=f"`{provider}` changes {describe(use)}")
     else:
         reason = f"It is unknown who can use {describe(use)}, because GitHub lists no runner with these labels."
@@ -196,15 +178,8 @@ def _list_workflow_writers(use: Use, group: RunnerGroup, list_writes: _ListWrite
             yield from _follow_jobs(use, repository.name, pipelines, list_writes)
         elif not _is_guarded_call(use, path):
             reason = f"Runner group `{group.name}` admits `{path}`, which a workflow on any branch may be able to call."
-            yield _by_writer(
-                use,
-                doubt(
-                    reason,
-                    "Admit only workflows that cannot be called.",
-                    group.at,
-                    topic=ask("runner-group", group.name, path, of=name_owner(use), hidden=True),
-                ),
-            )
+            topic = ask("runner-group", group.name, path, of=name_owner(use), hidden=True)
+            yield _by_writer(use, doubt(reason, "Admit only workflows that cannot be called.", group.at, topic=topic))
 
 
 def _is_guarded_call(use: Use, path: str) -> bool:

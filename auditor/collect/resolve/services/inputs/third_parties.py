@@ -78,20 +78,9 @@ def list_owners(use: Use, name: str, kind: OwnerType = "accounts") -> Iterator[W
     if not isinstance(use.repository.audit.scope.trusted_owners, list):
         hint += _REPLACES_DEFAULT
     action = f"`{owner}` changes `{name_of(use)}`"
-    write = by_any_writer(
-        use,
-        use.repository,
-        action,
-        use.fix(f"{text}."),
-        doubt(
-            reason,
-            hint,
-            use.input.at,
-            topic=ask_about_input(
-                use, of=name_owner(use), answers=(Answer(type="edit", text=f"{text}."), trust_owner(use, owner))
-            ),
-        ),
-    )
+    answers = (Answer(type="edit", text=f"{text}."), trust_owner(use, owner))
+    unread = doubt(reason, hint, use.input.at, topic=ask_about_input(use, of=name_owner(use), answers=answers))
+    write = by_any_writer(use, use.repository, action, use.fix(f"{text}."), unread)
     yield replace(write, actor="third_party")
 
 

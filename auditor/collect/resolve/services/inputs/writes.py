@@ -10,7 +10,6 @@ from auditor.analysis.people.permissions import Branch, Fix, Gate, Unread
 from auditor.analysis.vocabulary.unknown_inputs import identify_reason
 from auditor.collect.resolve.services.audit import ask
 from auditor.collect.resolve.services.handovers import Handovers
-from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import Effort
 from auditor.model.facts import pipelines
@@ -150,7 +149,7 @@ class Write(Struct, frozen=True, kw_only=True):
 
 def by_any_writer(use: Use, repository: Repository, action: str, fix: Fix, unread: Unread = ()) -> Write:
     """Return a change that each person with write access to a repository can make alone."""
-    branch = repository.branches.resolve(ANY_REF)[0]
+    branch = repository.branches.any_branch
     return Write(use=use, branch=branch, action=action, is_visible=use.input.fixed, fix=fix, unread=unread)
 
 
