@@ -23,8 +23,8 @@ from auditor import collectors, config
 from auditor.analysis.production.mentions import UNDECLARED, Mentions, remove_guesses
 from auditor.analysis.scope.services import get_entry
 from auditor.collect import archive_workers, packed_folders
+from auditor.collect.archive_workers import KnownFiles
 from auditor.collect.discover import DiscoveryResult, notes, sources
-from auditor.collect.known_files import KnownFiles
 from auditor.collect.repositories import find_repositories
 from auditor.collect.runner import EvidenceBuilder, Task, create_tasks
 from auditor.collectors import Collector

@@ -6,8 +6,10 @@ any error in a part, one process reads everything again, so that error messages 
 
 import itertools
 import logging
+import re
 import threading
 from collections.abc import Iterable, Iterator, Sequence
+from pathlib import Path
 from typing import Any
 
 from msgspec import Struct
@@ -15,7 +17,6 @@ from msgspec.structs import replace
 
 from auditor import collectors
 from auditor.collect.runner import EvidenceBuilder, Task
-from auditor.collect.shared_paths import SharedPaths
 from auditor.errors import WorkerError
 from auditor.evidence.context import CollectContext
 from auditor.evidence.ledger import SourceLedger
@@ -34,6 +35,7 @@ COLLECTING = threading.Lock()
 log = logging.getLogger("auditor")
 
 type _Output = tuple[EvidenceBuilder, SourceLedger]
+_FROM_FIRST_GLOB = re.compile(r"[^/]*[*?\[{].*")
 
 
 class _Part(Struct, frozen=True):
@@ -147,3 +149,40 @@ def _read_batch(shared: tuple[CollectContext, SharedPaths | None], parts: list[_
         if paths is not None:
             paths.check()
         return [_read_part(context, part) for part in parts]
+
+
+class SharedPaths(Struct):
+    """The repositories and configured paths, each with the time of its last status change (ctime), or None if it does
+    not exist. A worker on another machine must read the same files. A copy can be outdated, and never has the same time."""
+
+    times: dict[Path, int | None]
+
+    @classmethod
+    def of(cls, context: CollectContext, entries: Iterable[Task]) -> SharedPaths:
+        """Return the paths as this process reads them."""
+        patterns = {str(path) for task in entries for path in task.collector.paths(task.options)}
+        paths = [
+            context.root,
+            *(place.root for place in context.places),
+            *(context.root / _FROM_FIRST_GLOB.sub("", pattern) for pattern in sorted(patterns)),
+        ]
+        return cls({path: _change_time(path) for path in paths})
+
+    def check(self) -> None:
+        """Raise WorkerError if a path differs on this machine. Only the first successful call reads the paths."""
+        for path, expected in self.times.items():
+            actual = _change_time(path)
+            if actual != expected:
+                problem = "does not exist" if actual is None else "is a copy, or has changed during the audit"
+                raise WorkerError(
+                    f"{path} {problem}.",
+                    "Mount the audited folder at the same path on all workers, or remove --dask.",
+                )
+        self.times = {}
+
+
+def _change_time(path: Path) -> int | None:
+    try:
+        return path.stat().st_ctime_ns
+    except OSError, ValueError:
+        return None

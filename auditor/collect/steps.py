@@ -370,7 +370,7 @@ def _resolve_workflows(context: CollectContext, gathered: EvidenceBuilder) -> No
     """Find the calls that GitHub rejects, and connect pipelines with attestations, signers and admission policies."""
     facts = gathered.facts
     if _has_workflows(gathered):
-        from auditor.collect.resolve.default_permissions import reject_calls
+        from auditor.collect.resolve.called_workflows import reject_calls
         from auditor.collect.resolve.unread_attestations import find_unread_attestations
 
         gathered.replace_facts(reject_calls(facts["pipeline_file"], facts["branch"]))
@@ -426,8 +426,8 @@ def _resolve_credentials(context: CollectContext, gathered: EvidenceBuilder) -> 
     if not _has_fact_or_gap(gathered, "job"):
         return
     from auditor.collect.resolve.production_credentials import join_job_questions, resolve_production_credentials
-    from auditor.collect.resolve.releases.assumed_visibility import assume_visibility
-    from auditor.collect.resolve.separate_roles import assume_separate_roles
+    from auditor.collect.resolve.production_roles import assume_separate_roles
+    from auditor.collect.resolve.unread_attestations import assume_visibility
 
     facts = gathered.facts
     gathered.replace_facts(
@@ -569,8 +569,7 @@ def _move_gaps_to_services(gathered: EvidenceBuilder, entry_gaps: Sequence[Gap])
 def _ask_about_uncounted_jobs(audit: Audit, gathered: EvidenceBuilder) -> None:
     """Make the number of people uncertain if a job that was not counted may change production."""
     from auditor.collect.resolve.entries.assumptions import ask_about_unlisted_jobs
-    from auditor.collect.resolve.services.uncounted import add_question
-    from auditor.collect.resolve.services.uncounted.installed_packages import ask_about_packages
+    from auditor.collect.resolve.services.uncounted import add_question, ask_about_packages
 
     unlisted = ask_about_unlisted_jobs(gathered.facts, gathered.gaps, audit.scope) if audit.scope.services else ()
     for repository, gap in [*unlisted, *ask_about_packages(audit)]:

@@ -30,9 +30,8 @@ from msgspec.structs import asdict
 
 from auditor.config import baseline, setting_checks
 from auditor.config.confirmations import check_confirmations
-from auditor.config.globs import expand_globs
 from auditor.config.leavers import Leavers, check_leavers, reject_path_as_leavers
-from auditor.config.names import check_scope_names
+from auditor.config.names import check_scope_names, expand_globs
 from auditor.config.scope_merging import declares_stages
 from auditor.config.services import check_layout, check_named_services, check_services, locate_services
 from auditor.config.tools import ToolFile, read_tools

@@ -1,15 +1,18 @@
-"""Reject the names in `auditor.yaml` that nothing can have. Such a name would silently leave a part of production out."""
+"""Expand the globs in `auditor.yaml`, and reject the names that nothing can have. Such a name would silently leave a
+part of production out."""
 
 import re
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from itertools import islice
 
-from auditor.config.globs import expand_globs
 from auditor.readers.text.decode import Mismatch
 from auditor.readers.text.images import split
 from auditor.readers.text.yaml import Node
 
 _WILDCARDS = re.compile(r"\[[^\]]+\]|[*?]")
 _MAX_NAMESPACE = 63
+MAX_ALTERNATIVES = 100
+_BRACES = re.compile(r"\{([^{}]*)\}")
 
 
 def _correct_namespace(name: str) -> str:
@@ -85,3 +88,22 @@ def _correct_glob(pattern: str, correct: Callable[[str], str]) -> str:
     """Return the closest valid glob. A word that no correction changes protects each wildcard."""
     wildcards = iter(_WILDCARDS.findall(pattern))
     return re.sub("0w0", lambda _: next(wildcards, ""), correct(_WILDCARDS.sub("0w0", pattern)))
+
+
+def expand_globs(patterns: Iterable[str], key: str, node: Node) -> list[str]:
+    """Return two globs for `prod-{eu,us}`, because some comparisons do not support alternatives. Raises Mismatch at
+    `node` if a pattern has too many."""
+    alternatives = [list(islice(_expand_braces(pattern), MAX_ALTERNATIVES + 1)) for pattern in patterns]
+    if any(len(names) > MAX_ALTERNATIVES for names in alternatives):
+        message = f"a pattern in `{key}` has more than {MAX_ALTERNATIVES} alternatives"
+        raise Mismatch(message, node, "Use `*` instead of `{...}`.")
+    return list(dict.fromkeys(name for names in alternatives for name in names))
+
+
+def _expand_braces(pattern: str) -> Iterator[str]:
+    braces = _BRACES.search(pattern)
+    if braces is None:
+        yield pattern
+        return
+    for choice in braces[1].split(","):
+        yield from _expand_braces(pattern[: braces.start()] + choice + pattern[braces.end() :])

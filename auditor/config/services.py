@@ -7,8 +7,7 @@ from fnmatch import fnmatchcase
 
 from msgspec.structs import replace
 
-from auditor.config.globs import expand_globs
-from auditor.config.names import check_name
+from auditor.config.names import check_name, expand_globs
 from auditor.model.configuration import ServiceEntry
 from auditor.model.place import At
 from auditor.readers.text.decode import Mismatch

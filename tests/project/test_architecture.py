@@ -272,7 +272,7 @@ IMPORTS = {
     r"collectors.(__init__|\w+.__init__|repository|schedule)": "all",
     "collectors.((github_actions|gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
     "collectors.kubernetes.namespace_marks": "all",
-    "collectors.repository.(codeowners|foreign_teams|owner_file|owner_lookup|renovate)": WITH_SOURCES,
+    "collectors.repository.(app_files|codeowners|owner_lookup|owners)": WITH_SOURCES,
     "policy.baseline": "",
     "readers.(git.commits|git_example|http|oci)": "",
     "readers.http.(__init__|address|authentication|errors|outages|response_store)": "all",  # each context has the options of the store

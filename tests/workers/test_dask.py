@@ -9,7 +9,7 @@ import time
 
 import pytest
 
-from auditor.collect.shared_paths import SharedPaths
+from auditor.collect.parallel import SharedPaths
 from auditor.errors import EvaluationError, WorkerError
 from auditor.policy.engine import open_engine
 from auditor.policy.engine.remote import RemotePolicies

@@ -2,7 +2,7 @@
 
 `reviews` checks the files in `access-reviews` and who decided, and `removals` follows what they order.
 `leavers` follows the people who have left, and `secrets` finds what they could read. `snapshots` looks up the accounts of
-a person in one run, and `spelling` suggests a name for a mistyped one.
+a person in one run.
 """
 
 from collections.abc import Iterator

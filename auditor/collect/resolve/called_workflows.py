@@ -1,4 +1,4 @@
-"""Find the reusable workflows that were evaluated as part of their callers in other repositories, or that nothing calls."""
+"""Find the reusable workflows that need no results of their own, and the calls that GitHub rejects."""
 
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
@@ -7,11 +7,12 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import find_job_declaration, matches_any, on_production
-from auditor.evidence.compressed import candidates
+from auditor.evidence.compressed import candidates, with_entries
 from auditor.model.configuration import Scope
 from auditor.model.evidence import Assumed
-from auditor.model.facts.pipelines import Job, Pipeline
-from auditor.model.ids import local_name, remove_label, repository_of
+from auditor.model.facts.hosting import Branch
+from auditor.model.facts.pipelines import Job, Pipeline, PipelineFile
+from auditor.model.ids import local_name, prefixes, remove_label, repository_of, repository_of_branch
 from auditor.model.record import group_by
 
 
@@ -106,3 +107,14 @@ def _is_run_by_caller(job: Job, file: str, called: Mapping[str, set[str]]) -> bo
         return _job_key(job) in called.get(job.isolated.partition("@")[0].lower() or file, ())
     folder = file.rpartition("/")[0]  # the fact does not name the other workflow of this repository
     return any(_job_key(job) in keys for name, keys in called.items() if name != file and name.startswith(f"{folder}/"))
+
+
+def reject_calls(
+    files: Mapping[str, PipelineFile], branches: Mapping[str, Branch]
+) -> Iterator[tuple[str, PipelineFile]]:
+    """Yield the files with a call that needs more than the default permissions of their repository."""
+    callers = [(identity, file) for identity, file in with_entries(files, "refused_if_read_only") if file.refused == []]
+    read_only = {repository_of_branch(name) for name in branches if callers and branches[name].read_only_token is True}
+    for identity, file in callers:
+        if file.refused_if_read_only and not read_only.isdisjoint(prefixes(identity)):
+            yield identity, replace(file, refused=file.refused_if_read_only)

@@ -1,15 +1,19 @@
-"""Find the cloud roles that reach a deployment or publish its image, although no tool names them."""
+"""Find the cloud roles that reach a deployment or publish its image, and state what is assumed about their values."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production, names_reader
+from auditor.evidence.compressed import with_entries
+from auditor.model.evidence import Assumed
 from auditor.model.facts.actions import Publish, Touch
 from auditor.model.facts.federation import CloudLogin
 from auditor.model.facts.pipelines import Job
-from auditor.model.facts.settings import StoreType
+from auditor.model.facts.settings import StoredNames, StoreType, names_id
+from auditor.model.ids import repository_of
 from auditor.model.place import At
 from auditor.readers.text.images import CLOUD_REGISTRIES
+from auditor.words import shorten_list
 
 _FOR_BUILDS = re.compile(r"(?i)cache|code-?artifact|(?<![a-z])(?:maven|npm|pull|pypi)(?![a-z])")
 STORED_VALUE = re.compile(r"\$\{\{\s*(secrets|vars)\.([\w-]+)\s*\}\}")
@@ -72,3 +76,37 @@ def _may_precede(first: At, second: At) -> bool:
 
 def _may_deploy(role: str) -> bool:
     return bool(role) and not (names_reader(role) or _FOR_BUILDS.search(role))
+
+
+def assume_separate_roles(jobs: Mapping[str, Job], stored: Mapping[str, StoredNames]) -> Iterator[Assumed]:
+    """Yield the assumption that environments have different roles in a secret or variable with the same name, for each
+    repository whose lists were not read. `jobs`: with their production credentials."""
+    production: dict[tuple[str, str], set[str]] = {}
+    others: dict[tuple[str, str], set[str]] = {}
+    for identity, job in with_entries(jobs, "cloud_logins", "chained_roles"):
+        users = {_normalize(each.name): each.used_by for each in job.production_credentials or ()}
+        for login in list_assumed_roles(job):
+            role = _normalize(login.role)
+            if job.environment and users.get(role, identity) == identity:
+                group = production if role in users else others
+                group.setdefault((repository_of(identity), role), set()).add(job.environment)
+    names: dict[str, set[str]] = {}
+    for repository, role in sorted(production.keys() & others.keys()):
+        environments = production[repository, role] | others[repository, role]
+        for store, name in list_stored_parts(role):
+            if any(names_id(repository, store, "environment", each) not in stored for each in environments):
+                names.setdefault(repository, set()).add(f"`{name.upper()}`")
+    for repository, unread in names.items():
+        yield Assumed(
+            what=f"Cloud roles of {repository}",
+            value=f"production and other environments have different values for {shorten_list(sorted(unread))}",
+            line="give the production value its own name, or let the source `github` list secrets and variables",
+            code="role.separate-values",
+            subject=repository,
+            values=tuple(sorted(unread)),
+            line_type="edit",
+        )
+
+
+def _normalize(role: str) -> str:
+    return role.replace(" ", "").lower()

@@ -107,8 +107,8 @@ def find_uses(
             for role in candidates:
                 if (is_named := compare_names(role, login, production=production)) is False:
                     continue
-                accepted = list_tokens(role, repository, job, login, pipeline, is_named=bool(is_named))
-                if certain := [token for token, is_certain in accepted if is_certain]:
+                possible = list_tokens(role, repository, job, login, pipeline, is_named=bool(is_named))
+                if certain := [token for token, is_certain in possible if is_certain]:
                     names[role], tokens[role] = is_named, certain[0]
             for role, match in _select_roles(names, login, production=production):
                 token = tokens[role]

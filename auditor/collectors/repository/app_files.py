@@ -1,14 +1,20 @@
-"""Find the configuration files of GitHub Apps. Their content is hashed, and not interpreted."""
+"""Read the configuration files of GitHub Apps. Their content is hashed, and only `automerge` of Renovate is interpreted."""
 
 import hashlib
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from msgspec import UNSET, UnsetType
+
 from auditor.analysis.questions.app_files import PATHS
-from auditor.evidence.context import CollectContext
+from auditor.evidence.context import CollectContext, RepositoryRoot
+from auditor.model import At, Gap
 from auditor.model.facts.repository import AppFile
-from auditor.model.place import At
 from auditor.readers.text.files import Unreadable
+from auditor.words import sentence
+
+_AUTOMERGE = re.compile(r"""\bautomerge["']?\s*:\s*true|:automerge(?!Disabled|Branch|Pr|Require)[A-Z]""")
 
 
 def find_app_files(root: Path, context: CollectContext) -> Iterator[AppFile]:
@@ -21,3 +27,20 @@ def find_app_files(root: Path, context: CollectContext) -> Iterator[AppFile]:
             continue
         data = document.data.replace(b"\r\n", b"\n")  # Git can convert line endings in a checkout
         yield AppFile(path=path, sha256=hashlib.sha256(data).hexdigest(), at=At(source=document.source))
+
+
+def find_automerge(
+    repository: RepositoryRoot, context: CollectContext, path: Path, gaps: list[Gap]
+) -> At | UnsetType | None:
+    """Return the first line that turns on `automerge`, also with a built-in preset. If the configuration cannot be read,
+    add a gap and return None."""
+    try:
+        document = context.document(path)
+    except Unreadable as error:
+        reason = sentence(f"The configuration of Renovate could not be read: {error.reason}")
+        source = context.mention(path, error.reason).source
+        gaps.append(Gap("repository.renovate_merges", repository.name, reason, "file.unreadable", source=source))
+        return None
+    lines = enumerate(document.data.decode(errors="replace").split("\n"), 1)
+    found = (number for number, line in lines if _AUTOMERGE.search(line) and not line.lstrip().startswith("//"))
+    return next((document.at(line=number) for number in found), UNSET)

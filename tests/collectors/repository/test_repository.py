@@ -75,7 +75,7 @@ def test_a_folder_that_may_hold_what_a_line_names(tmp_path: Path, monkeypatch: p
     """If it cannot be listed, the effect of this line is unknown, but not that of others."""
     write(tmp_path, {"CODEOWNERS": "* @ana\n/{x,y}/ @ana\n!x @ana\n"})
     monkeypatch.setattr(
-        "auditor.collectors.repository.owner_file.walk", lambda root: iter([(root / "x", "permission denied")])
+        "auditor.collectors.repository.owners.walk", lambda root: iter([(root / "x", "permission denied")])
     )
     facts, gaps, _ = run(tmp_path)
     owners = facts["my-org/app/CODEOWNERS"]

@@ -14,7 +14,7 @@ from auditor.collect.resolve.services.accounts import GITHUB, Accounts
 from auditor.collect.resolve.services.assumptions import list_unmodeled
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.bases import find_basis
-from auditor.collect.resolve.services.bots import find_bots
+from auditor.collect.resolve.services.bot_updates import find_bots
 from auditor.collect.resolve.services.credentials.listed_secrets import add_listed_secrets
 from auditor.collect.resolve.services.credentials.machines import Machines
 from auditor.collect.resolve.services.credentials.outsider_credentials import OutsiderCredentials

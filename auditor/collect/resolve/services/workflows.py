@@ -12,8 +12,7 @@ from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.credentials.entrances import Entrance
 from auditor.collect.resolve.services.credentials.private_forks import add_fork_path
 from auditor.collect.resolve.services.credentials.stored_secrets import add_shared_secrets
-from auditor.collect.resolve.services.credentials.unknown_logins import list_unknown_logins
-from auditor.collect.resolve.services.credentials.workflow_credentials import Credentials
+from auditor.collect.resolve.services.credentials.workflow_credentials import Credentials, list_unknown_logins
 from auditor.collect.resolve.services.environments import UNPROTECTED, Protection
 from auditor.collect.resolve.services.plans.job_refs import describe_refs, select_allowed
 from auditor.collect.resolve.services.production_jobs import SelectedJob

@@ -13,8 +13,7 @@ from auditor.collect.resolve.services.accounts import GITHUB
 from auditor.collect.resolve.services.audit import ask, doubt
 from auditor.collect.resolve.services.credentials.machine_accounts import Grant, Identity, list_grants
 from auditor.collect.resolve.services.merges.app_rights import is_public_app, list_app_actions, to_slug
-from auditor.collect.resolve.services.merges.automatic_approvals import list_automatic_approvers
-from auditor.collect.resolve.services.merges.update_approvers import find_update_approver
+from auditor.collect.resolve.services.merges.automatic_approvals import find_update_approver, list_automatic_approvers
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.settings import App
 from auditor.model.accounts import APP_SUFFIX

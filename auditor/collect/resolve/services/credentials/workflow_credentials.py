@@ -4,11 +4,15 @@ A workflow file on any branch can use the secrets of the repository. The secrets
 environment; `stored_secrets` checks that they are stored there. A cloud role needs a token that its trust policy accepts.
 """
 
+from collections.abc import Iterator
 from functools import cached_property
 from typing import TYPE_CHECKING
 
 from auditor.analysis.people.permissions import Fix, Unread
 from auditor.analysis.questions.identities import join_as_name, remove_variants
+from auditor.analysis.reconciliation.shapes.people import reads_with_role
+from auditor.analysis.steps.credentials.loaded_secrets import loads_secrets
+from auditor.analysis.vocabulary.secrets import gives_no_access, names_secret_manager
 from auditor.collect.resolve.services import packages
 from auditor.collect.resolve.services.audit import MAX_QUESTIONS, Audit, ask, doubt
 from auditor.collect.resolve.services.credentials.entrances import Entrance
@@ -16,12 +20,17 @@ from auditor.collect.resolve.services.production_jobs import SelectedJob
 from auditor.collect.resolve.services.refs import ANY_REF
 from auditor.collect.resolve.services.repository import Repository
 from auditor.collect.resolve.services.service_paths import TRUST_POLICIES
-from auditor.model.facts.actions import ProductionCredential, Secret
+from auditor.model.facts.actions import PULLED_IMAGE, ProductionCredential, Secret, Touch
+from auditor.model.facts.pipelines import Job
 
 if TYPE_CHECKING:
     from auditor.collect.resolve.services.credentials.cloud_roles import CloudRoles
 
 _TRUST_HINT = "Add the Terraform files with the trust policy to `sources.terraform`."
+_LOGIN_HINT = (
+    "Log in with the action of your cloud provider, or store the key as a secret of the environment. If the job does "
+    "not use an OIDC token, remove `id-token: write`."
+)
 
 
 class Credentials:
@@ -176,3 +185,34 @@ def _describe_move(secret: str, item: SelectedJob, repository: Repository) -> st
 
         text += f" The cloud role of the job must then accept {describe_subject(repository.name, item.job)}"
     return text
+
+
+def list_unknown_logins(item: SelectedJob) -> Iterator[Entrance]:
+    """Yield the runs of any branch, if a job may exchange its OIDC token for a key in a way that is not evaluated.
+
+    Another system, such as Vault, decides by itself which runs it accepts. Without an environment or a role, the job
+    already has a question or a path for these runs.
+    """
+    job = item.job
+    if not (job.id_tokens and item.changes and (job.environment or job.authentication == "identity")):
+        return
+    has_stored_token = any(names_secret_manager(secret.name) for secret in job.secrets)
+    actions = (each for each in job.images if each.role == "action" and not has_stored_token)
+    loaders = [each for each in actions if loads_secrets(each.name) and not reads_with_role(each.name)]
+    unexplained = [touch.at for touch in item.changes if not _shows_login(touch, job)]
+    unexplained += [token.script_at for token in job.id_tokens if token.script_at]  # also beside a recognized login
+    if loaders or unexplained:
+        way = f"through `{loaders[0].name}`" if loaders else "in a way that is not evaluated"
+        reason = f"Job `{item.name}` may log in with its OIDC token {way}. It is unknown whether other branches can log in too."
+        known = " ".join([job.environment, *sorted({each.name for each in loaders})])
+        topic = ask("job", item.name, "login", known=known, hidden=True)
+        at = loaders[0].at if loaders else unexplained[0]
+        yield Entrance(ANY_REF, unread=doubt(reason, _LOGIN_HINT, at, topic=topic))
+
+
+def _shows_login(touch: Touch, job: Job) -> bool:
+    """Return whether a change uses a stored secret, a cloud role, or the token that GitHub creates for the job."""
+    if touch.commits or touch.tool == PULLED_IMAGE or job.authentication in {"identity", "token"} or job.cloud_logins:
+        return True
+    secrets = {secret.name for secret in job.secrets if not gives_no_access(secret.name)}
+    return touch.credential in secrets or any(each.kind == "key" for each in touch.access or ())

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.people.edits import is_same
 from auditor.analysis.people.permissions import Fix, Gate, Job, JobInput
-from auditor.collect.resolve.services.inputs import members, options, outsiders, refs, registries, storage
+from auditor.collect.resolve.services.inputs import members, outsiders, refs, registries, storage
 from auditor.collect.resolve.services.inputs.writes import Use, Write, describe
 from auditor.collect.resolve.services.service_paths import ServicePaths
 from auditor.model.facts import pipelines
@@ -143,7 +143,7 @@ def list_writes(uses: Iterable[Use]) -> Iterator[Write]:
             continue
         writes = list(WRITERS[use.input.origin](use))
         if use.input.type == "option":
-            writes = list(options.add_option_question(use, writes))
+            writes = list(members.add_option_question(use, writes))
         yield from outsiders.list_writers(use, writes)
         yield from writes
 

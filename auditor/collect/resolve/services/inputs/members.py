@@ -12,6 +12,7 @@ from auditor.collect.resolve.services.inputs.writes import Use, Write, ask_about
 from auditor.collect.resolve.services.settings import VARIABLES
 from auditor.collect.resolve.services.triggers import MANUALLY, ON_DISPATCH, describe_trigger
 from auditor.model.facts.services import FileEdit
+from auditor.words import clip
 
 _CHECK = "`[[ $VALUE =~ ^[A-Za-z0-9._/-]+$ ]] || exit 1`"
 SECRETS = "who can replace the secrets that production jobs deploy or insert into commands"
@@ -161,3 +162,29 @@ def _pass_in_env(use: Use) -> tuple[FileEdit, ...]:
     variable = f"EVENT_{name.rpartition('.')[2].upper()}"
     text = f'In `run`, write `"${variable}"` instead of the expression and its quotes. Add this to the step:'
     return (FileEdit(text=text, example=f"env:\n  {variable}: ${{{{ {name} }}}}", at=at),)
+
+
+def add_option_question(use: Use, writes: Iterable[Write]) -> Iterator[Write]:
+    """Yield the ways to change an argument that the description of its tool does not mention, as paths that may exist."""
+    each, name = use.input, name_of(use)
+    tool, option = (clip(text or "").replace("`", "'") for text in (each.tool, each.option))
+    argument = f"operand {option.strip('{}')}" if option[1:-1].isdecimal() else f"`{option}`"
+    reason = (
+        f"`{name}` may select what `{tool}` deploys, without a review. "
+        f"The description in `tools` does not mention {argument}, which receives this value."
+    )
+    removal = f"If it does, replace `{name}` with a fixed value."
+    if each.origin == "variable" and use.job is not None and use.job.environment:
+        removal = f"If it does, store `{each.source}` in environment `{use.job.environment}`, or write a fixed value."
+    topic = ask("option", tool, option, of=use.repository.name, known=f"{name} {each.origin}")
+    unread = doubt(reason, f"{removal} If not, {_describe_option(option)}.", each.at, topic=topic, by="tool")
+    return (replace(write, fix=use.fix(removal), unread=(*write.unread, *unread)) for write in writes)
+
+
+def _describe_option(option: str) -> str:
+    """Return how to add an argument to a description. Operands and the inputs of actions have no entry in `values`."""
+    if option.startswith(("-", "$")):
+        entry = f"{option.lstrip('-$').lower()}: {option}"
+        return f"add `{entry}` to `values` of the description"
+    field = f'notes: "{{{option.strip("{}")}}}"'
+    return f"add `{field}` to the row of the description"

@@ -1,19 +1,39 @@
-"""Ask about the packages that production installs, and that an audited job uploads. Call this after the count."""
+"""Ask about the jobs that no count includes. Only the counts of all services show which jobs these are."""
 
 from collections.abc import Iterator
+
+from msgspec.structs import replace
 
 from auditor.collect.resolve.services.audit import Audit, ask, doubt
 from auditor.collect.resolve.services.packages import list_package_names
 from auditor.evidence.compressed import with_entries
 from auditor.model.facts.actions import ANY_PACKAGE
 from auditor.model.facts.pipelines import Job
+from auditor.model.facts.services import Service
 from auditor.model.gap import Gap
 from auditor.model.ids import local_name, repository_of
 
-_HINT = (
+_PACKAGE_HINT = (
     "Install the package from a lock file, or with its hash. Or let only reviewed code upload it, and list the job that "
     "uploads it under `services`."
 )
+
+
+def add_question(audit: Audit, repository: str, question: Gap) -> list[tuple[str, Service] | Gap]:
+    """Return the gap for a doubt, and the service for which one person may now be enough. The kinds of gaps are those
+    of `counting`."""
+    if not audit.is_in_scope(repository):
+        return []
+    service: Service | None = audit.facts["service"].get(repository)
+    lacks_github = any(each.unconfigured for each in audit.explain_unhosted(repository))
+    gap = replace(question, path=repository, unconfigured=lacks_github)
+    if service is None:
+        return [gap]
+    if bypass := service.declared_bypass:
+        service = replace(service, declared_bypass=replace(bypass, least=1))
+    if service.most == 1 or lacks_github:  # the result stays, but a check must see a new question
+        return [(repository, service), replace(gap, kind="service.assumptions", unconfigured=True)]
+    return [(repository, replace(service, least=1, exact=None)), replace(gap, kind="service.exact")]
 
 
 def ask_about_packages(audit: Audit) -> Iterator[tuple[str, Gap]]:
@@ -41,7 +61,7 @@ def ask_about_packages(audit: Audit) -> Iterator[tuple[str, Gap]]:
                     f"credentials of `{source}`.{unread}"
                 )
                 topic = ask("package", name, of=repository, known=repository_of(source), hidden=True)
-                yield repository, doubt(reason, _HINT, job.at, topic=topic)[0]
+                yield repository, doubt(reason, _PACKAGE_HINT, job.at, topic=topic)[0]
 
 
 def _reaches_production(job: Job) -> bool:
