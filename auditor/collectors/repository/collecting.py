@@ -16,8 +16,8 @@ from auditor.analysis.migrations.presence import is_home, may_document_policies,
 from auditor.analysis.questions.identities import build_product_id
 from auditor.analysis.scope.services import get_entry, names_system
 from auditor.collectors import list_missing_path_gaps, pipeline_folders
-from auditor.collectors.repository import KINDS, Config, Part, app_files
-from auditor.collectors.repository.app_files import find_app_files
+from auditor.collectors.repository import KINDS, Config, Part
+from auditor.collectors.repository.app_files import find_app_files, find_automerge
 from auditor.collectors.repository.build_tools import find_build_tools
 from auditor.collectors.repository.content import find_by_content
 from auditor.collectors.repository.dividing import divide
@@ -48,7 +48,7 @@ _NOT_DEPLOYED = re.compile(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
 _RENOVATE_FILES = (
-    "app_files.json", "app_files.json5", ".github/app_files.json", ".github/app_files.json5", ".renovaterc",
+    "renovate.json", "renovate.json5", ".github/renovate.json", ".github/renovate.json5", ".renovaterc",
     ".renovaterc.json", ".renovaterc.json5",
 )  # fmt: skip
 """Renovate uses the first one that exists."""
@@ -267,7 +267,7 @@ def _repository_facts(tree: _RepositoryFiles, context: CollectContext) -> Iterat
         other_scans = may_scan(repository.root, files, context.products)
     unread = list[Gap]()
     renovate_file = next((repository.root / name for name in _RENOVATE_FILES if name in files), None)
-    automerge = app_files.find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
+    automerge = find_automerge(repository, context, renovate_file, unread) if renovate_file else UNSET
     yield from (*others, *unread)
     only_audits = _has_only_audits(repository.root, files, context)
     dockerfiles = list_dockerfiles(files)
