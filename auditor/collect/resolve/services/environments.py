@@ -38,10 +38,10 @@ class Protection(Struct, frozen=True):
     possible: tuple[tuple[str, Unread], ...] = ()
     """Other references that may be allowed, each with why this is unknown."""
 
-    def list_refs(self, *, with_possible: bool = False) -> Iterator[tuple[str, Unread]]:
-        """Yield the allowed references, and any reference if the rules are unread, each with why this is unknown."""
+    def list_refs(self) -> Iterator[tuple[str, Unread]]:
+        """Yield the references that are or may be allowed, each with why this is unknown."""
         yield from ((ref, ()) for ref in self.refs)
-        yield from self.possible if with_possible else ()
+        yield from self.possible
         if self.unread:
             yield ANY_REF, self.unread
 

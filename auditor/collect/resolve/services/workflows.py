@@ -154,7 +154,7 @@ def _gates_of(environment: str, repository: Repository) -> tuple[Gate, ...]:
 
 def _list_allowed_refs(entrance: Entrance, protection: Protection | None) -> Iterator[tuple[str, Unread]]:
     """Yield the references that both the credentials and the environment allow, each with why this is unknown."""
-    for allowed_ref, unread in (protection or UNPROTECTED).list_refs(with_possible=True):
+    for allowed_ref, unread in (protection or UNPROTECTED).list_refs():
         if (ref := intersect(allowed_ref, entrance.ref)) is not None:
             yield ref, (*entrance.unread, *unread, *(entrance.unreviewed if ref == ANY_REF else ()))
 

@@ -202,6 +202,23 @@ def test_people(tmp_path, name):
     assert bool(service.fixes) or interval != ONE
 
 
+@pytest.mark.parametrize(("rulesets", "interval"), [([], TWO), ([ruleset("live", "deletion")], OPEN)])
+def test_a_branch_with_a_ruleset_may_read_the_key_of_an_app(tmp_path, rulesets, interval):
+    """The App can approve pull requests, and its environment allows "Protected branches only"."""
+    step = {"uses": "actions/create-github-app-token@v2", "with": {"app-id": 7, "private-key": "${{ secrets.KEY }}"}}
+    files = org.workflow(org.WITH_ROLE) | org.trust("ref:refs/heads/main")
+    job = {"runs-on": "ubuntu-24.04", "environment": "bot", "steps": [step]}
+    files["pay/.github/workflows/bot.yml"] = {"on": org.ON_MAIN, "jobs": {"bot": job}}
+    app = {"app_id": 7, "app_slug": "bot", "repository_selection": "all"}
+    app["permissions"] = {"contents": "write", "pull_requests": "write"}
+    changes = {
+        f"GET /orgs/my-org/installations?{PAGE}": {"total_count": 1, "installations": [app]},
+        f"{GET}/environments/bot/secrets?{PAGE}": {"total_count": 1, "secrets": [{"name": "KEY"}]},
+    }
+    evidence = collect(tmp_path, "protected", *rulesets, rules=[MAIN], changes=changes, files=files, name="bot", **LIVE)
+    assert org.interval(evidence) == interval
+
+
 def test_earlier_recordings_do_not_evaluate_other_protected_branches(tmp_path):
     evidence = collect(tmp_path, "protected", rules=[MAIN], changes={CLASSIC: None, PROTECTED: None})
     assert org.interval(evidence) == TWO
