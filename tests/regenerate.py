@@ -133,7 +133,7 @@ def readme() -> str:
     out = io.StringIO()
     with quote_folder(auditing.FIXTURES / "demo"):
         terminal.show(
-            Presenter(demo()).joined, Console(file=out, width=80), commands=Commands("auditor explain --demo", "")
+            Presenter(demo()).joined, Console(file=out, width=80), commands=Commands([("--demo",)], is_recorded=True)
         )
     return re.sub(r"(?ms)^```\n.*?^```$", lambda _: f"```\n{out.getvalue().rstrip()}\n```", text, count=1)
 

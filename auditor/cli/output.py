@@ -14,7 +14,6 @@ from auditor.model.report import Report
 from auditor.reports import check_format, formats
 from auditor.reports.common.presentations import Presenter
 from auditor.reports.common.shared import summary_line
-lazy from auditor.analysis.saved_commands import format_explain
 lazy from auditor.cli import terminal
 lazy from auditor.reports import text
 lazy from auditor.reports.common.change_answer import describe_in_one_line
@@ -106,6 +105,6 @@ def _print_text(presenter: Presenter, everything: bool) -> None:
     if not verbose and (report.comparison is None or not report.comparison.decides):
         for warning in list_warnings(report):
             print_error(*warning.split("\n  "))
-    explain = format_explain(report.saved_as) if report.saved_as else terminal.explain_command()
+    commands = Commands(saved=report.saved_as, is_recorded=True) if report.saved_as else terminal.build_commands()
     with terminal.console() as console, terminal.quote_audited_files():
-        text.show(report, console, verbose=verbose, commands=Commands(explain, terminal.audit_command()))
+        text.show(report, console, verbose=verbose, commands=commands)

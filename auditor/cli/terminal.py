@@ -6,7 +6,6 @@ import shlex
 import sys
 from collections.abc import Iterable, Iterator
 from pathlib import Path
-from typing import Any
 
 import click
 lazy from rich.console import Console
@@ -14,7 +13,9 @@ lazy from rich.console import Console
 from auditor.cli import common
 from auditor.errors import ConfigurationError
 lazy from auditor import config, package_data
+lazy from auditor.model.run import SavedAs
 lazy from auditor.readers.ci_environment import find_temporary_folder
+lazy from auditor.reports.common.priorities import Commands
 lazy from auditor.reports.common.words import encoding_for, replace_unencodable
 lazy from auditor.reports.text import lines, quoting
 lazy from auditor.reports.text.lines import Line, PlainOutput
@@ -86,58 +87,61 @@ _SHARED_OPTIONS = ("config", "offline", "replay", "as_of")
 
 def explain_command() -> str:
     """Return the beginning of the command that explains a finding of this report, such as `auditor explain --demo`."""
+    arguments, commands = click.get_current_context().params, build_commands()
+    if not arguments.get("document"):
+        return commands.explain
+    store = [("--store", arguments["store"])] if arguments.get("store") else []
+    return Commands([("--report", str(arguments["document"])), *store, *commands.options]).explain
+
+
+def build_commands() -> Commands:
+    """Return what selects the audit of the current command."""
     context = click.get_current_context()
     arguments = context.params
     if context.info_name == "report":
-        return shlex.join(["auditor", "explain", "--report", str(arguments["report"]), *_store_option(arguments)])
+        return Commands(
+            saved=SavedAs(report=str(arguments["report"]), store=arguments["store"] or ""), is_recorded=True
+        )
+    is_here = arguments.get("path") in (None, Path())
+    commands = Commands(
+        options=list(_list_options(is_here=is_here)),
+        folder="" if is_here else str(arguments["path"]),
+        is_recorded=bool(arguments.get("demo") or arguments.get("document") or common.setting("replay"))
+        or context.info_name not in ("audit", "explain"),
+    )
     written = next(
         (entry.partition("=")[2] for entry in arguments.get("formats") or () if entry.startswith("json=")), ""
     )
+    is_kept = written and not written.startswith(("-", "/dev/")) and not _ends_with_job(Path(written))
     # A saved report does not name the folder or the configuration, which `auditor waive` then needs.
-    is_here = arguments.get("path") in (None, Path()) and not common.setting("config")
-    if is_here and written and not written.startswith(("-", "/dev/")) and not _ends_with_job(Path(written)):
-        return f"auditor explain --report {shlex.quote(written)}"
+    if is_kept and is_here and not common.setting("config"):
+        return commands._replace(saved=SavedAs(report=written))
     if context.info_name == "evaluate":
-        evaluate = _format_command("evaluate", [str(arguments["evidence"])])
-        return f"{evaluate} --format json=report.json; auditor explain --report report.json"
-    if arguments.get("demo"):
-        return _format_command("explain", ["--demo"])
-    saved = ["--report", str(arguments["document"]), *_store_option(arguments)] if arguments.get("document") else []
-    return _format_command("explain", saved)
+        start = shlex.join(["auditor", "evaluate", str(arguments["evidence"])])
+        saving = commands.format(start, "--format", "json=report.json")
+        return commands._replace(saved=SavedAs(report="report.json"), saving=saving)
+    return commands
 
 
-def audit_command() -> str:
-    """Return the command that repeats this audit. Empty if its sources are recorded, so that no option can add one."""
+def _list_options(*, is_here: bool) -> Iterator[tuple[str, ...]]:
+    """Yield the options of the current command that select the audit. `is_here`: whether relative paths stay valid."""
     context = click.get_current_context()
-    is_recorded = context.params.get("demo") or context.params.get("document") or common.setting("replay")
-    return "" if is_recorded or context.info_name not in ("audit", "explain") else _format_command("audit", [])
-
-
-def _format_command(subcommand: str, options: list[str]) -> str:
-    """Return a command with these options, and with those of the current command that select the audit."""
-    context = click.get_current_context()
-    arguments = context.params
-    folder = None if arguments.get("path") == Path() else arguments.get("path")
+    if context.params.get("demo"):
+        yield ("--demo",)
     for name in _SHARED_OPTIONS:
         if context.get_parameter_source(name) is click.core.ParameterSource.COMMANDLINE:
-            value = common.setting(name)
-            options.append("--" + name.replace("_", "-"))
-            options += (
-                [] if name == "offline" else [str(value.absolute() if folder and isinstance(value, Path) else value)]
-            )
+            option, value = "--" + name.replace("_", "-"), common.setting(name)
+            if isinstance(value, Path) and not is_here:
+                value = value.absolute()
+            yield (option,) if name == "offline" else (option, str(value))
     for option, name in (("--context", "contexts"), ("--registry", "registries")):
-        options += [word for value in common.setting(name) or () for word in (option, value)]
-    options += [word for glob in arguments.get("controls") or () for word in ("--control", glob)]
-    options += ["--probe"] if arguments.get("probe") else []
-    return (f"cd {shlex.quote(str(folder))} && " if folder else "") + shlex.join(["auditor", subcommand, *options])
+        yield from ((option, value) for value in common.setting(name) or ())
+    yield from (("--control", glob) for glob in context.params.get("controls") or ())
+    if context.params.get("probe"):
+        yield ("--probe",)
 
 
 def _ends_with_job(path: Path) -> bool:
     """Return whether a file is deleted after this job, so that people cannot read it."""
     folder = find_temporary_folder()
     return folder is not None and path.is_relative_to(folder)
-
-
-def _store_option(arguments: dict[str, Any]) -> list[str]:
-    """Return `--store` with its value, or nothing if it is not given."""
-    return ["--store", arguments["store"]] if arguments.get("store") else []

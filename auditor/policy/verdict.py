@@ -8,6 +8,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from msgspec.structs import replace
 
 from auditor.analysis import outages
+from auditor.analysis.decisive_results import select_decisive
 from auditor.analysis.regressions import list_tolerated, list_unread
 from auditor.model.comparison import FAILING, LOST_ENVIRONMENT, Comparison, Difference
 from auditor.model.control import PREREQUISITES, SEVERITIES, STATUSES, worst_status
@@ -112,22 +113,13 @@ def exit_code(
 ) -> int:
     """Return the exit code. If several apply, the order is 2, 1, 3, 4, 0. If production is unknown, 4 comes before 3.
 
-    Unknown results do not count if `allow_unknown` accepts them, if they are confirmed, or if they only need a source
-    that is not configured. Results about the audit itself count as an evaluation only if no other control is selected.
+    Results about the audit itself count as an evaluation only if no other control is selected.
     A transient gap counts as an unknown result of each control that reads its type, because it can hide a finding
     behind a waiver or the baseline.
     """
     limit = SEVERITIES.index(fail_on)
     allowed = list(allow_unknown)
-    relevant = [
-        result for result in results if result.enforced and SEVERITIES.index(controls[result.control].severity) >= limit
-    ]
-    statuses = {
-        result.status
-        for result in relevant
-        if not (result.status == "unknown" and (result.confirmed_by or matches_any(result.control, allowed)))
-        and not needs_unconfigured_source(result, gaps)
-    }
+    statuses = {result.status for result in select_decisive(results, controls, fail_on, allowed, gaps)}
     if types := outages.list_types(gaps):
         counted = (
             control

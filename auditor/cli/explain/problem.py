@@ -72,7 +72,9 @@ def _list_commands(report: Report, problem: Problem, width: int, *, is_whole: bo
 def _choose_next(problem: Problem) -> str:
     """Return the command for the plan that has steps of a problem, or else for the next audit. Only the plan has the
     order of the steps, and states what prevents them, such as GitHub's subscription."""
-    explain = terminal.explain_command()
     if any(edit.steps for edit in list_edits(problem)):
-        return f"{explain} {shlex.quote(one_line(problem.service))}"
-    return terminal.audit_command() or ("auditor audit --demo" if explain.endswith(" --demo") else "auditor audit")
+        return f"{terminal.explain_command()} {shlex.quote(one_line(problem.service))}"
+    commands = terminal.build_commands()
+    if ("--demo",) in commands.options:
+        return "auditor audit --demo"
+    return "auditor audit" if commands.is_recorded else commands.format("auditor audit")

@@ -2,16 +2,18 @@
 
 import shlex
 from collections.abc import Iterable, Sequence
+from itertools import chain
 from typing import NamedTuple
 
 from auditor.analysis import saved_commands
+from auditor.analysis.decisive_results import select_decisive
 from auditor.analysis.questions.commands import AUDIT
 from auditor.analysis.questions.identities import shorten_id
 from auditor.analysis.regressions import select_severe
-from auditor.analysis.scope.declared import matches_any
 from auditor.model import exit_codes
 from auditor.model.control import SEVERITIES
-from auditor.model.report import NotRead, Report, Result, needs_unconfigured_source
+from auditor.model.report import NotRead, Report, Result
+from auditor.model.run import SavedAs
 from auditor.reports.common import regressions
 from auditor.reports.common.problem_parts import Group
 from auditor.reports.common.problems import Problem, list_problems
@@ -27,19 +29,49 @@ _LONGEST_ID = 60
 
 
 class Commands(NamedTuple):
-    """The beginnings of printed commands, with the options that select the same audit."""
+    """What selects an audit. The printed commands are built from these words."""
 
-    explain: str = "auditor explain"
-    audit: str = "auditor audit"
-    """Empty if the sources cannot change, as for a saved report or recorded responses."""
+    options: Sequence[tuple[str, ...]] = ()
+    """Each option that repeats the audit, with its value."""
+    folder: str = ""
+    """Where the commands must run. Empty for the current folder."""
+    saved: SavedAs | None = None
+    """The report that commands read instead of repeating the audit."""
+    saving: str = ""
+    """The command that writes `saved`. Empty if this report exists."""
+    is_recorded: bool = False
+    """Whether the sources cannot change, as for a saved report or recorded responses."""
 
     @classmethod
     def of(cls, report: Report) -> Commands:
         """Return the commands for a report in a file, with the options that the report itself shows."""
         contexts = report.scope.running.contexts if report.scope.running else []
-        words = [*(("--context", name) for name in contexts), *(("--control", glob) for glob in report.only)]
-        options = "".join(f" {shlex.join(pair)}" for pair in words)
-        return cls(f"auditor explain{options}", f"auditor audit{options}")
+        return cls([*(("--context", name) for name in contexts), *(("--control", glob) for glob in report.only)])
+
+    @property
+    def explain(self) -> str:
+        """Return `auditor explain` without its argument."""
+        if self.saved is None:
+            return self.format("auditor explain")
+        return "; ".join(filter(None, [self.saving, saved_commands.format_explain(self.saved)]))
+
+    @property
+    def details(self) -> str:
+        """Return the command that prints all details of the same audit."""
+        if self.saved is None:
+            return self.format("auditor audit", "-v")
+        return "; ".join(filter(None, [self.saving, f"{saved_commands.format_report(self.saved)} -v"]))
+
+    def add_source(self, source: NotRead) -> str:
+        """Return the audit that also reads a source."""
+        online = self._replace(options=[option for option in self.options if option != ("--offline",)])
+        return online.format(AUDIT if source.needs_token else "auditor audit", *source.options)
+
+    def format(self, start: str, *further: str) -> str:
+        """Return a command with the options of the audit, and with further words."""
+        words = [*chain.from_iterable(self.options), *further]
+        command = " ".join([start, *map(shlex.quote, words)])
+        return f"cd {shlex.quote(self.folder)} && {command}" if self.folder else command
 
 
 def rank(report: Report, results: Iterable[Result] | None = None) -> list[Problem]:
@@ -59,7 +91,7 @@ def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[NotR
     """Return the command to run next. For the audit of a job, it begins with the download of the run."""
     if not report.saved_as:
         return one_line(_choose_command(report, problems, unread, commands))
-    commands = Commands(saved_commands.format_explain(report.saved_as), audit="")
+    commands = Commands(saved=report.saved_as, is_recorded=True)
     command = _choose_command(report, problems, unread, commands)
     return one_line(" && ".join(filter(None, [saved_commands.format_download(report.saved_as), command])))
 
@@ -75,12 +107,10 @@ def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequenc
         # The whole ID states what the question is about.
         return f"{commands.explain} {shlex.quote(question if len(question) <= _LONGEST_ID else shorten_id(question))}"
     if report.no_production is not None:  # the details have the lines that name production
-        return _format_details(commands)
-    if source := commands.audit and next((each for each in unread if each.options or each.needs_token), None):
-        online = commands.audit.replace(" --offline", "")
-        return (
-            online.replace("auditor audit", AUDIT) if source.needs_token else f"{online} {shlex.join(source.options)}"
-        )
+        return commands.details
+    source = next((each for each in unread if each.options or each.needs_token), None)
+    if source is not None and not commands.is_recorded:
+        return commands.add_source(source)
     if first:
         return f"{commands.explain} {first.number}"
     rows = list_services(readiness_of(report))
@@ -88,7 +118,7 @@ def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequenc
     if lacking and report.exit_code in (exit_codes.OK, exit_codes.UNKNOWN):
         return f"{commands.explain} {shlex.quote(lacking)}"
     if report.exit_code or not rows:  # the details state the cause
-        return _format_details(commands)
+        return commands.details
     if report.saved_as and report.saved_as.store:
         return saved_commands.format_export(report.saved_as)
     return "auditor export" if report.history is not None else "auditor init --github-workflow"
@@ -104,20 +134,7 @@ def _find_failing_question(report: Report) -> str:
     new = {name for entry in select_severe(report).values() for name in entry.questions}
     keys = {result.key for result in regressions.list_failing(report)}
     if report.regressions is None:
-        keys = {result.key for result in report.results if _causes_exit_code_3(report, result)}
+        decisive = select_decisive(report.results, report.controls, report.fail_on, report.allow_unknown, report.gaps)
+        keys = {result.key for result in decisive if result.status == "unknown"}
     asked = [each.id for each in list_open(report) if any(report.results[index].key in keys for index in each.results)]
     return one_line(min(asked, key=lambda name: name not in new, default=""))
-
-
-def _causes_exit_code_3(report: Report, result: Result) -> bool:
-    is_accepted = result.confirmed_by or matches_any(report.allow_unknown, result.control)
-    is_open = result.status == "unknown" and result.enforced and not is_accepted
-    is_severe = SEVERITIES.index(report.controls[result.control].severity) >= SEVERITIES.index(report.fail_on)
-    return is_open and is_severe and not needs_unconfigured_source(result, report.gaps)
-
-
-def _format_details(commands: Commands) -> str:
-    """Return the command that prints all details of the same audit."""
-    if " --report " in commands.explain:
-        return commands.explain.replace("auditor explain --report", "auditor report") + " -v"
-    return commands.explain.replace("auditor explain", "auditor audit") + " -v"

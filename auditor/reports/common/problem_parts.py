@@ -87,8 +87,6 @@ class Problem(Struct):
     """Repository, cluster or `organization` that has the problem."""
     steps: list[int] = []
     """Numbers, from 1, of the steps of the service's plan that belong to the problem."""
-    prerequisite: int | None = None
-    """Number of the prerequisite, if the problem is all that the service lacks of it."""
     parts: list[Problem] = []
     """The separate edits, if there are several. The first one provides `result`, `finding` and `example`."""
     with_other_causes: list[Result] = []
@@ -238,7 +236,7 @@ def _adds_rules(finding: Finding) -> bool:
 
 def join_parts(cause: same_fix.Cause, parts: list[Problem]) -> Problem:
     """Return the problem that consists of these parts, with the title of the first."""
-    first = replace(parts[0], prerequisite=int(cause.name) if cause.kind == "prerequisite" else None)
+    first = replace(parts[0])  # a copy, because sorting and numbering change the problem
     if len(parts) == 1:
         return first
     shown = parts if cause.kind == "branch" else [part for part in parts if part.steps] or parts[:1]

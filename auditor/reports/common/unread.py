@@ -22,6 +22,8 @@ FAILED = "failed"
 """`NotRead.how` of a configured source that did not answer."""
 _SERVERS = {"github": "GitHub", "gocdnext": "gocdnext", "kubernetes": "a cluster", "registry": "a registry"}
 """Collector -> what it reads."""
+_MAIN_KINDS = {"hosted_repository": "github", "ci_server": "gocdnext"}
+"""The fact type that a server always provides -> its collector. A request without a response leaves no source."""
 _WORKFLOWS = "GitHub Actions"
 """The only product in `Report.unsupported` that has a source. It is listed if auditor.yaml omits this source."""
 _MOST_NAMES = 3
@@ -36,9 +38,16 @@ def list_unread(report: Report) -> list[NotRead]:
         *_list_left_out(report),
         *_list_evidence(report, has_source=bool(sources)),
     ]
-    marks = (mark for row in list_services(readiness_of(report)) for mark in row.marks)
-    if not found and (count := sum(mark in ("unknown", "not_evaluated") for mark in marks)):
-        return [NotRead(what=f"the evidence for {plural(count, 'mark')}", instruction="Run `auditor explain SERVICE`.")]
+    rows = list_services(readiness_of(report))
+    if not found and (count := sum(mark in ("unknown", "not_evaluated") for row in rows for mark in row.marks)):
+        what = f"the evidence for {plural(count, 'mark')}"
+        found.append(NotRead(what=what, instruction="Run `auditor explain SERVICE`."))
+    # This is last, because only a cluster shows which digests run.
+    if not report.scope.running and _lacks_registry(report) and any(row.images for row in rows):
+        instruction = "To read the signatures and attestations of your images, add `--registry HOST`."
+        found.append(
+            NotRead(what="a registry", how="--registry", instruction=instruction, marks=["signatures", "SBOM"])
+        )
     return found
 
 
@@ -52,6 +61,12 @@ def _list_failed(report: Report) -> Iterator[NotRead]:
     failed = {f"cluster {one_line(name)}": gap for name, gap in sorted(clusters.items())}
     if not clusters and (gap := find_unread_server(report)):
         failed[_name_server(report, gap)] = gap
+    if clusters:  # the gaps that follow from a cluster have no source either, so only the type identifies a server
+        read = {each.collector for each in report.sources.values() if each.kind == "live" and each.status == "read"}
+        for gap in report.gaps:
+            collector = _MAIN_KINDS.get(gap.kind)
+            if collector and collector not in read and gap.origin == "live" and not (gap.unconfigured or gap.transient):
+                failed.setdefault(_SERVERS[collector], gap)
     for gap in report.gaps:
         if gap.transient and gap.path not in clusters and _name_server(report, gap) not in failed:
             failed.setdefault(f"a part of {_name_server(report, gap)}", gap)
@@ -73,7 +88,6 @@ def _name_server(report: Report, gap: Gap) -> str:
 
 def _list_sources(report: Report) -> Iterator[NotRead]:
     """Yield the sources that the audit lacks, although they would settle a mark."""
-    missing = {name for each in report.controls.values() for names in (each.missing or {}).values() for name in names}
     people = services.describe_people(services.minimum(report))
     has_repository, running, rows = (
         view.has_repository(report),
@@ -95,7 +109,7 @@ def _list_sources(report: Report) -> Iterator[NotRead]:
         role = "an owner" if REFRESH in commands else "an administrator"
         instruction = f"Ask {role} to run {commands}."
         yield NotRead(what="some GitHub settings", how=f"ask {role}", instruction=instruction, marks=[people])
-    if running and running.registries and "sources.registry" in missing:
+    if running and running.registries and _lacks_registry(report):
         yield NotRead(
             what="signatures",
             how="--registry",
@@ -126,6 +140,12 @@ def _list_sources(report: Report) -> Iterator[NotRead]:
         if (question := asked.get(identity)) and has_repository:
             instruction = one_line(question.answers[0].text if question.answers else question.text)
             yield NotRead(what=what, instruction=instruction, marks=[people])
+
+
+def _lacks_registry(report: Report) -> bool:
+    """Return whether a control needs a registry, which is not configured."""
+    missing = (names for control in report.controls.values() for names in (control.missing or {}).values())
+    return any("sources.registry" in names for names in missing)
 
 
 def _find_owner_commands(report: Report) -> str:

@@ -190,7 +190,7 @@ def test_the_edit_decides_and_not_the_text() -> None:
 def test_any_edit_of_a_custom_policy_keeps_all_fixes(edit: str) -> None:
     results = [failure("team.other", job, fix=fix, edit=edit) for job, fix in (("a", "Add it."), ("b", "Test it."))]
     (problem,) = list_problems(report_of(*results))
-    assert ([part.fix for part in problem.parts], problem.prerequisite) == (["Add it.", "Test it."], None)
+    assert [part.fix for part in problem.parts] == ["Add it.", "Test it."]
 
 
 def test_the_id_survives_other_texts_lines_and_findings() -> None:
@@ -239,7 +239,7 @@ def test_the_number_of_people_is_accepted_only_with_its_only_cause(least: int) -
 
 def test_a_prerequisite_is_one_problem(tmp_path: Path) -> None:
     report = audit(tmp_path, "{push: {branches: [main]}}", {"web": "", "worker": ""})
-    (problem,) = (each for each in list_problems(report) if each.prerequisite == 4)
+    (problem,) = (each for each in list_problems(report) if report.controls[each.result.control].prerequisite == 4)
     failed = {r.key for r in report.results if r.status == "fail" and report.controls[r.control].prerequisite == 4}
     assert {result.key for result in problem.results} == failed
     assert len(problem.controls) > 1

@@ -106,7 +106,7 @@ def test_a_regression_is_shown_first_and_keeps_its_number():
 
 def test_the_next_step_is_the_first_problem_that_fails_the_run():
     report = make(("a.specific", "medium", {}), ("b.missing", "high", {"missing": True}))
-    assert part(screen(report, commands=Commands(audit="")), "Next") == "auditor explain 2"
+    assert part(screen(report, commands=Commands(is_recorded=True)), "Next") == "auditor explain 2"
 
 
 def test_a_guess_begins_with_its_condition_after_the_certain_problems(tmp_path):

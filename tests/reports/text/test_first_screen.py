@@ -4,6 +4,7 @@ import io
 import random
 import re
 import subprocess
+from pathlib import Path
 from typing import Any
 
 import pytest
@@ -14,11 +15,15 @@ from auditor.analysis.questions.commands import AUDIT
 from auditor.model.evidence import PRODUCTION_JOB, Assumed, Unsupported
 from auditor.model.facts.services import PathPeople
 from auditor.model.gap import Gap
+from auditor.model.question import Question
 from auditor.model.report import ImportedFinding, ImportedRun, KnownLine, MissingProduction, Reason, Report, Result
 from auditor.model.run import SavedAs
+from auditor.policy import verdict
 from auditor.reports import text
 from auditor.reports.common.baseline import mark_existing
 from auditor.reports.common.priorities import Commands, rank
+from auditor.reports.common.unread import describe, list_unread
+from tests import auditing
 from tests.reports import compared, hostile, minimal, people, sample
 from tests.reports.text.screens import flat, part, screen, warnings
 
@@ -196,9 +201,17 @@ def test_a_specific_problem_precedes_a_missing_token() -> None:
 
 @pytest.mark.parametrize("report", [without_token(missing=True), without_token("medium")], ids=["missing", "medium"])
 def test_a_missing_token_precedes_other_problems(report: Report) -> None:
-    commands = Commands("cd a && auditor explain --offline", "cd a && auditor audit --offline")
+    commands = Commands([("--offline",)], folder="a")
     assert part(screen(report, commands=commands), "Next") == f"cd a && {AUDIT}"
-    assert part(screen(report, commands=Commands(audit="")), "Next") == "auditor explain 1"
+    assert part(screen(report, commands=Commands(is_recorded=True)), "Next") == "auditor explain 1"
+
+
+@pytest.mark.parametrize("name", ["a --offline", "auditor audit", "auditor explain --report b"])
+def test_a_folder_or_value_can_contain_the_words_of_a_command(name: str) -> None:
+    commands = Commands([("--config", name), ("--offline",)], folder=name)
+    page = screen(without_token(missing=True), commands=commands)
+    assert part(page, "Next") == f"cd '{name}' && {AUDIT} --config '{name}'"
+    assert commands.details == f"cd '{name}' && auditor audit --config '{name}' --offline -v"
 
 
 def test_a_scheduled_run_is_downloaded_before_it_is_explained() -> None:
@@ -221,6 +234,43 @@ def test_a_failed_cluster_is_first_and_has_its_cause_on_stderr() -> None:
     report = minimal.changed(report, gaps=[*report.gaps, gap])
     assert part(screen(report), "Not read").startswith("cluster prod-us (failed), GitHub settings")
     assert warnings(report) == "Could not read cluster prod-us. The connection was refused. Start it."
+
+
+@pytest.mark.parametrize(("kind", "server"), [("hosted_repository", "GitHub"), ("ci_server", "gocdnext")])
+def test_a_failed_cluster_does_not_hide_another_failed_server(kind: str, server: str) -> None:
+    gaps = [
+        Gap("cluster", "prod", "It is down.", "request.failed", origin="live"),
+        Gap("admission_coverage", "prod", "It is down.", "request.failed", origin="live"),
+        Gap(kind, "my-org/app", "There is no such host.", "request.failed", origin="live"),
+    ]
+    report = minimal.make([], gaps=gaps, sources={})
+    assert part(screen(report), "Not read").startswith(f"cluster prod (failed), {server} (failed)")
+    assert f"Could not read {server}. There is no such host." in warnings(report)
+    assert screen(minimal.changed(report, gaps=gaps[:2])).count("(failed)") == 1
+
+
+def test_a_registry_is_named_without_a_cluster(tmp_path: Path) -> None:
+    workflow = tmp_path / ".github/workflows/main.yml"
+    workflow.parent.mkdir(parents=True)
+    workflow.write_text(
+        "on: {push: {branches: [main]}}\njobs:\n  ship:\n    runs-on: ubuntu-latest\n    environment: production\n"
+        "    steps:\n      - run: docker build --push -t ghcr.io/my-org/shop:1 .\n"
+        "      - run: kubectl set image deploy/shop shop=ghcr.io/my-org/shop:1 -n prod\n"
+    )
+    assert "a registry (--registry)" in map(describe, list_unread(auditing.audit(tmp_path)))
+
+
+def test_the_next_question_is_one_that_decides_the_exit_code() -> None:
+    """`allow_unknown` has the same globs for the exit code and for the next step."""
+    results = [minimal.result(name, "unknown", reasons=[Reason(text="Not read.")]) for name in ("team.a", "team.b")]
+    report = minimal.make(
+        results,
+        controls={each.control: minimal.control(each.control, "high") for each in results},
+        questions=[Question(id=f"a#{n}", state="open", text="Not read.", results=[n]) for n in range(2)],
+    )
+    report = minimal.changed(report, results=results, allow_unknown=["team.[a]"], exit_code=3)
+    assert verdict.decide_run(report) == 3
+    assert part(screen(report), "Next") == "auditor explain 'a#1'"
 
 
 def test_a_problem_has_its_message_location_line_and_first_sentence() -> None:
@@ -269,11 +319,12 @@ def test_the_name_of_a_workflow_is_not_quoted_for_the_whole_file() -> None:
 
 
 def test_a_long_command_can_be_pasted() -> None:
-    explain = "echo --report '" + "a b/" * 15 + "' --store " + "c" * 60
-    page = screen(failing(), commands=Commands(explain))
+    saved = SavedAs(report="a b/" * 15, store="c" * 60)
+    page = screen(failing(), commands=Commands(saved=saved))
     assert max(map(len, page.splitlines())) <= 80
-    pasted = subprocess.run(["sh", "-c", page.partition("Next: ")[2]], capture_output=True, text=True, check=True)
-    assert pasted.stdout == explain.removeprefix("echo ").replace("'", "") + " 1\n"
+    script = 'auditor() { echo "$@"; }; ' + page.partition("Next: ")[2]
+    pasted = subprocess.run(["sh", "-c", script], capture_output=True, text=True, check=True)
+    assert pasted.stdout == f"explain --report {saved.report} --store {saved.store} 1\n"
 
 
 def test_signs_have_replacements_in_ascii() -> None:

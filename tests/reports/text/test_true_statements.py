@@ -66,7 +66,7 @@ def test_the_same_edit_for_two_triggers_is_one_step(tmp_path):
 )
 def test_advice_that_the_platform_cannot_follow_says_so(tmp_path, command, is_limited):
     report = auditing.audit(write(tmp_path, run=PUSH + command))
-    problem = next(each for each in list_problems(report) if each.prerequisite == 2)
+    problem = next(each for each in list_problems(report) if report.controls[each.result.control].prerequisite == 2)
     assert ("cannot deploy a digest" in problem.fix, not problem.example) == (is_limited, is_limited)
     assert ("Deploy `IMAGE@DIGEST` instead of a tag" in flat(screen(report, verbose=True))) != is_limited
     assert "cannot deploy a digest" not in problem.finding.fix
