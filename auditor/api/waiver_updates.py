@@ -10,7 +10,7 @@ items or an amount.
 Both evaluate the audit first, and return the lines to print. A waiver has the same index in the report and in the file.
 """
 
-from collections.abc import Collection, Container, Iterable, Mapping, Sequence
+from collections.abc import Container, Iterable, Mapping, Sequence
 from typing import Any
 
 from msgspec.structs import replace
@@ -25,7 +25,7 @@ from auditor.api.waivers import check_approval, find_bounds
 from auditor.config.shared_edits import narrow_entries, renew_entries
 from auditor.errors import UsageError
 from auditor.model.approvals import PEOPLE_FAULTS
-from auditor.model.configuration import WaiverSpec
+from auditor.model.configuration import Known, WaiverSpec
 from auditor.model.report import Report, Result, WaiverLine
 from auditor.policy.upgrade.entries import accept_as_earlier
 from auditor.policy.upgrade.extents import needs_bounds
@@ -83,7 +83,7 @@ def narrow_waivers(selection: Selection, runtime: Runtime) -> list[str]:
     file = read_configuration(project.configuration)
     file.write(narrow_entries(path, file.data or b"", _select_declared(project.configuration, bounds), bounds))
     heading = f"Narrowed {plural(len(bounds), 'waiver')} in {path} to the findings of today:"
-    return [*_list_below(heading, [report.waivers[index] for index in bounds]), *notes]
+    return [*list_below(heading, [report.waivers[index] for index in bounds]), *notes]
 
 
 def _is_due(waiver: WaiverLine, report: Report, new_expiry: str) -> bool:
@@ -98,14 +98,13 @@ def _is_due(waiver: WaiverLine, report: Report, new_expiry: str) -> bool:
 def _describe_expired(report: Report) -> list[str]:
     """Return the lines that name the expired waivers, whose findings need a new decision."""
     heading = "Expired waivers cannot be renewed. Run `auditor audit -v`, and then `auditor waive` for their problems:"
-    return _list_below(heading, [waiver for waiver in report.waivers if waiver.state == "expired"])
+    return list_below(heading, [waiver for waiver in report.waivers if waiver.state == "expired"])
 
 
-def _list_below(heading: str, waivers: Collection[WaiverLine]) -> list[str]:
-    """Return a heading and a line for each of the first waivers. Without waivers, return no lines."""
-    if not waivers:
-        return []
-    return [heading, *shorten_lines([f"  {one_line(waiver_name(waiver))}" for waiver in waivers])]
+def list_below(heading: str, entries: Iterable[WaiverSpec | Known]) -> list[str]:
+    """Return a heading and a line for each of the first entries. Without entries, return no lines."""
+    names = [f"{it.control}:{it.subject}" if isinstance(it, Known) else waiver_name(it) for it in entries]
+    return [heading, *shorten_lines([f"  {one_line(name)}" for name in names])] if names else []
 
 
 def _select_declared(configuration: config.Configuration, indexes: Iterable[int]) -> dict[int, WaiverSpec]:
@@ -170,4 +169,4 @@ def _describe_hidden(report: Report, covered: Container[int], partly_read: Conta
         if index in partly_read or (may_cover_unknown and not has_bounds(waiver)):
             waivers.append(waiver)
     heading = "Not narrowed, because results are unknown. Run this command with a token that can read more:"
-    return _list_below(heading, waivers)
+    return list_below(heading, waivers)

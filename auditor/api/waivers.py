@@ -86,24 +86,15 @@ class _Targets(NamedTuple):
 
     def list_results(self) -> list[Result]:
         """Return the results of all problems and events, each once."""
-        results: dict[Key, Result] = {}
-        for _, failed in (*self.problems, *self.events):
-            results |= {result.key: result for result in failed}
-        return list(results.values())
+        return list({each.key: each for _, results in (*self.problems, *self.events) for each in results}.values())
 
     def map_results_to_problems(self) -> dict[Key, str]:
         """Return the key of each result of the problems -> the ID of its problem."""
-        problem_ids: dict[Key, str] = {}
-        for problem, results in self.problems:
-            problem_ids |= {result.key: problem.id for result in results}
-        return problem_ids
+        return {result.key: problem.id for problem, results in self.problems for result in results}
 
     def find_event_keys(self) -> set[Key]:
         """Return the keys of the results of the events."""
-        keys: set[Key] = set()
-        for _, results in self.events:
-            keys.update(result.key for result in results)
-        return keys
+        return {result.key for _, results in self.events for result in results}
 
 
 def waive_problems(selection: Selection, names: Sequence[str], approval: WaiverSpec, runtime: Runtime) -> list[str]:
@@ -147,9 +138,7 @@ def waive_problems(selection: Selection, names: Sequence[str], approval: WaiverS
         outcome += _describe_replaced([report.waivers[index] for index in replaced])
     if configuration.path is None:
         outcome += NEW_FILE_ADVICE
-    lines = []
-    for event, findings in targets.events:
-        lines += event.describe(findings)
+    lines = [line for event, findings in targets.events for line in event.describe(findings)]
     lines += skipped
     lines += describe_accepted(targets.problems, outcome)
     lines += describe_remaining(problems.values(), with_waivers)

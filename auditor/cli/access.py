@@ -28,14 +28,7 @@ lazy from auditor.api.store.access_changes import AccessPeriod
     metavar="DATE",
     help="Also list who gained and lost access since a date, or in a period such as 90d. Needs a run store.",
 )
-@common.option(
-    "--format",
-    "formats",
-    multiple=True,
-    metavar="NAME[=FILE]",
-    envvar="AUDITOR_ACCESS_FORMAT",
-    help=f"Format, with an optional file; can be repeated. Formats: {', '.join(FORMATS)}.",
-)
+@options.formats_of("access", FORMATS)
 @common.option("--start-review", is_flag=True, help="Write the file for an access review of a stored run.")
 @common.option("--pseudonyms", is_flag=True, help="Replace the names of people.")
 @options.servers

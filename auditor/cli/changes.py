@@ -6,7 +6,7 @@ import click
 
 from auditor.api.files import write_file
 from auditor.api.register.changes import DEFAULT_SINCE, read_changes, read_demo_changes
-from auditor.cli import common, output
+from auditor.cli import common, options, output
 from auditor.cli.terminal import encode_for_stdout
 from auditor.errors import UsageError
 from auditor.model.assessment import Sample
@@ -21,14 +21,7 @@ from auditor.words import plural
 @common.option("--demo", is_flag=True, help="List the changes of the example organization.")
 @common.option("--since", metavar="TIME", help=f"How far back to read and list changes (default: {DEFAULT_SINCE}).")
 @common.option("--period", metavar="FROM..TO", help="Dates to list instead, such as 2026-07-01..2026-12-31.")
-@common.option(
-    "--format",
-    "formats",
-    multiple=True,
-    metavar="NAME[=FILE]",
-    envvar="AUDITOR_CHANGES_FORMAT",
-    help=f"Format, with an optional file; can be repeated. Formats: {', '.join(FORMATS)}.",
-)
+@options.formats_of("changes", FORMATS)
 @common.option(
     "--program",
     type=click.Choice(list(programs.LABELS)),

@@ -14,7 +14,6 @@ from auditor.cli.init.dialog import is_possible
 from auditor.cli.waive import with_approval
 from auditor.errors import UsageError
 from auditor.reports.common.words import one_line
-from auditor.reports.text import lines
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import capitalize, join_words, plural
 
@@ -74,13 +73,8 @@ def command(
     def accept(statement: Statement) -> bool:
         is_repeated = bool(shown) and shown[-1].doubt == statement.doubt
         shown.append(statement)
-        _print(
-            list(
-                _describe(
-                    statement._replace(doubt="") if is_repeated else statement, f"{requested_by} and {approved_by}"
-                )
-            )
-        )
+        printed = statement._replace(doubt="") if is_repeated else statement
+        terminal.print_lines(_describe(printed, f"{requested_by} and {approved_by}"))
         return yes or is_preview or click.confirm("Is this statement true?", default=False)
 
     outcome = confirm(
@@ -101,9 +95,9 @@ def command(
     notes = [Line(Text(note), 0, 2, keeps_code=True) for note in outcome.notes]
     if is_preview and shown:
         advice = Line(Text("If all statements are true, run this command. Otherwise, remove their questions from it."))
-        _print([EMPTY, *notes, advice, unbroken(_format_command(shown, folder), 2, "bold")])
+        terminal.print_lines([EMPTY, *notes, advice, unbroken(_format_command(shown, folder), 2, "bold")])
         raise UsageError("Nothing was confirmed, because there is no terminal.", "Run the printed command.")
-    _print([*[EMPTY] * bool(shown), Line(Text(_summarize(outcome, is_empty=not shown))), *notes])
+    terminal.print_lines([*[EMPTY] * bool(shown), Line(Text(_summarize(outcome, is_empty=not shown))), *notes])
     return 0
 
 
@@ -145,8 +139,3 @@ def _summarize(outcome: Confirmed, *, is_empty: bool) -> str:
     if done := [f"{verb} {plural(count, 'confirmation')}" for verb, count in counts.items() if count]:
         return f"{capitalize(join_words(done))} in {outcome.path}. Commit the file, so that other runs use it."
     return "There is nothing to confirm." if is_empty else "Nothing was confirmed."
-
-
-def _print(content: list[Line]) -> None:
-    with terminal.console() as console:
-        lines.show(content, console, lines.width_of(console))

@@ -25,11 +25,6 @@ def command(family: str | None, framework: str | None, form: str) -> int:
     """List the built-in controls and those of your own policies."""
     library = load_policies(policy_folders(common.open_runtime()))
     chosen = catalogue.choose(library.controls, family, framework)
-    common.print_document(
-        [
-            {"text": catalogue.text, "json": catalogue.json, "markdown": catalogue.markdown}[form](
-                chosen, framework
-            ).encode()
-        ]
-    )
+    render = {"text": catalogue.text, "json": catalogue.json, "markdown": catalogue.markdown}[form]
+    common.print_document([render(chosen, framework).encode()])
     return 0

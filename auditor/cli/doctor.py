@@ -189,8 +189,8 @@ def _unevaluated_controls(
         readable += filter(can_be_in_files, kinds)
     if has_other_system(configuration.scope):
         readable.append("service")
-    if has_other_system(configuration.scope) and any(task.name == "github" for task in run):
-        readable += sorted(DERIVED_KINDS)  # without pipelines, the rules on GitHub are enough to count people
+        if any(task.name == "github" for task in run):
+            readable += sorted(DERIVED_KINDS)  # without pipelines, the rules on GitHub are enough to count people
     if configuration.store is not None and configuration.store.every:
         assessable["operation"].append("schedule")
     missing: dict[selection.Skip, set[str]] = {}
@@ -208,13 +208,11 @@ def _unevaluated_controls(
         needed = " or ".join(skip.missing)
         step = " in auditor.yaml" if re.search(r"sources\.\S+$", needed) else ""
         step += f": {', '.join(sorted(controls))}" if re.fullmatch(r"sources\.\w+\.url", needed) else ""
-        subject = plural(len(controls), "control")
+        subject, verb = plural(len(controls), "control"), inflect(len(controls), "requires", "require")
         if token_steps and "sources.github" in skip.missing:
-            verb = inflect(len(controls), "requires", "require")
             yield "·", f"Not fully evaluated: {subject} that {verb} the settings on GitHub. Set GITHUB_TOKEN."
         elif needed:
             lines = _lines_to_paste(skip.missing, detected, {task.name for task in run})
-            verb = inflect(len(controls), "requires", "require")
             yield "·", f"Not fully evaluated: {subject} that {verb} {needed}{step}{lines}"
         else:
             yield "·", f"Not evaluated: {subject} {skip.reason}"

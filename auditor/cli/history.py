@@ -16,14 +16,7 @@ from auditor.runs.history import control_text, text
 @common.with_globals("config", "color", "as_of")
 @options.store
 @common.option("--since", metavar="DATE", help="First day to show (default: that of the first run).")
-@common.option(
-    "--format",
-    "form",
-    type=click.Choice(["text", "json"]),
-    default="text",
-    envvar="AUDITOR_HISTORY_FORMAT",
-    help="Output format (default: text).",
-)
+@options.text_or_json("history")
 def command(control: str | None, store: str | None, since: str | None, form: str) -> int:
     """Show when each control passed and failed.
 
@@ -37,12 +30,9 @@ def command(control: str | None, store: str | None, since: str | None, form: str
             did_you_mean(control, timeline.controls) or "To list the evaluated controls, run `auditor history -v`.",
         )
     if form == "json":
-        chosen = (
-            timeline
-            if control is None
-            else msgspec.structs.replace(timeline, controls={control: timeline.controls[control]})
-        )
-        common.print_json(chosen, order="sorted")
+        if control is not None:
+            timeline = msgspec.structs.replace(timeline, controls={control: timeline.controls[control]})
+        common.print_json(timeline, order="sorted")
         return 0
     with terminal.console() as console:
         width, verbose = lines.width_of(console), bool(common.setting("verbose"))

@@ -1,6 +1,6 @@
 """Options that several commands share."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Any
 
@@ -60,6 +60,21 @@ jobs = option(
 dask = option(
     "--dask", metavar="URL", callback=save_setting, expose_value=False, help="Dask scheduler whose workers to use."
 )
+
+
+def text_or_json(command: str) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+    """Return `--format` for a command with these two formats. It has a variable of its own."""
+    choice, variable = click.Choice(["text", "json"]), f"AUDITOR_{command.upper()}_FORMAT"
+    return option(
+        "--format", "form", type=choice, default="text", envvar=variable, help="Output format (default: text)."
+    )
+
+
+def formats_of(command: str, names: Sequence[str]) -> Callable[[Callable[..., Any]], Callable[..., Any]]:
+    """Return `--format` for a command that writes other documents than reports. It has a variable of its own."""
+    variable = f"AUDITOR_{command.upper()}_FORMAT"
+    text = f"Format, with an optional file; can be repeated. Formats: {', '.join(names)}."
+    return option("--format", "formats", multiple=True, metavar="NAME[=FILE]", envvar=variable, help=text)
 
 
 def servers(command: Callable[..., Any]) -> Callable[..., Any]:

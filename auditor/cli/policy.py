@@ -11,7 +11,7 @@ from auditor.cli import common
 from auditor.errors import UsageError
 from auditor.policy import catalogue
 from auditor.policy.check import errors_and_advice
-from auditor.policy.library import Library, load
+from auditor.policy.library import load
 from auditor.words import plural
 lazy from auditor.policy import testing
 lazy from auditor.policy.scaffold import scaffold, scaffold_built_in
@@ -80,7 +80,8 @@ def test(coverage: bool) -> int:
 def docs() -> int:
     """Print the list of controls as Markdown."""
     vocabulary = (package_data.data_folder("policies") / "VOCABULARY.md").read_text(encoding="utf-8")
-    click.echo(catalogue.docs(_library().controls, vocabulary), nl=False)
+    library = load(policy_folders(common.open_runtime()))
+    click.echo(catalogue.docs(library.controls, vocabulary), nl=False)
     return 0
 
 
@@ -122,8 +123,3 @@ def new(control: str, folder: Path, built_in: bool) -> int:
         common.print_note(f"To enable the control, add this line to auditor.yaml: policies: [{folder}]")
     common.print_note("To check and test it, run `auditor policy check` and `auditor policy test`.")
     return 0
-
-
-def _library() -> Library:
-    """Load the built-in policies and the user's, without checking them."""
-    return load(policy_folders(common.open_runtime()))

@@ -35,14 +35,7 @@ MOST_PATHS = 20
 """Maximum number of paths that are listed for each type of problem."""
 MOST_AGE = 26 * 3600
 """Maximum age of the last run in seconds, if the run store has no schedule."""
-as_json = common.option(
-    "--format",
-    "form",
-    type=click.Choice(["text", "json"]),
-    default="text",
-    envvar="AUDITOR_STORE_FORMAT",
-    help="Output format (default: text).",
-)
+as_json = options.text_or_json("store")
 
 
 @click.group("store")

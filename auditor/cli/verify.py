@@ -49,14 +49,7 @@ NAMES = {"judgement": "results", "answers": "responses"}
     metavar="FOLDER",
     help="Empty folder for the pages, tables and workbooks as this build derives them.",
 )
-@common.option(
-    "--format",
-    "form",
-    type=click.Choice(["text", "json"]),
-    default="text",
-    envvar="AUDITOR_VERIFY_FORMAT",
-    help="Output format (default: text).",
-)
+@options.text_or_json("verify")
 def command(
     bundle: Path,
     key: Path | None,

@@ -1,4 +1,4 @@
-"""Report formats. Each module or package except `access` and `common` is a format, with `suffix` and
+"""Report formats. Each module or package except `access` and `common` is a format, with
 `render(report) -> str`. `sarif_github` is the format `sarif-github`."""
 
 import importlib

@@ -37,8 +37,6 @@ from auditor.reports.common.shared import (
 )
 from auditor.reports.common.words import escape_line, one_line, sentences
 
-suffix = ".csv"
-
 COLUMNS = (
     "control", "title", "family", "prerequisite", "severity", "aspect", "container", "subject", "status", "enforced",
     "message", "source", "line", "column", "pointer", "reasons", "waiver", "frameworks", "as_of", "findings",
@@ -113,21 +111,11 @@ def _comparison_rows(report: Report, comparison: Comparison) -> Iterator[list[st
 
 def _row_without_result(report: Report, name: str, aspect: str, subject: str, status: str, reason: str) -> list[str]:
     """Return the row of a control or resource that has no result."""
-    control = _control(report, name) if name in report.controls else [name, "", "", "", ""]
-    frameworks = _frameworks(report, name) if name in report.controls else ""
-    return [
-        *control,
-        aspect,
-        "",
-        subject,
-        status,
-        *[""] * 6,
-        reason,
-        "",
-        frameworks,
-        report.as_of,
-        *[""] * 5,
-    ]
+    cells = {"control": name, "aspect": aspect, "subject": subject, "status": status, "reasons": reason}
+    cells["as_of"] = report.as_of
+    if name in report.controls:
+        cells |= dict(zip(COLUMNS, _control(report, name), strict=False), frameworks=_frameworks(report, name))
+    return [cells.get(column, "") for column in COLUMNS]
 
 
 def escape_formula(cell: str) -> str:

@@ -22,12 +22,11 @@ from auditor.model.comparison import Comparison
 from auditor.model.question import Question
 from auditor.model.report import Report, Result
 from auditor.reports.common import assumptions, no_production, questions, unapplied
-from auditor.reports.common.annotations import ORDER, Annotation, annotate
+from auditor.reports.common.annotations import LEVELS, LONGEST, ORDER, Annotation, annotate
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
 from auditor.reports.common.problems import Problem, list_problems, select_due
 from auditor.reports.common.readiness import describe_custom_controls
 from auditor.reports.common.shared import (
-    LEVELS,
     evidence_location,
     headline,
     short_reasons,
@@ -43,17 +42,11 @@ from auditor.reports.common.words import (
 )
 from auditor.words import plural, shorten, shorten_list
 
-suffix = ".txt"
-
 MOST_OF_TYPE = 10
 """Maximum number of annotations of each type that GitHub keeps for a step."""
 MOST = 50
 """Maximum number of annotations that GitHub keeps for a job."""
-LONGEST = 1_000
-"""Maximum number of characters of a line of a message."""
 _MOST_PLACES = 5
-
-_COMMANDS = {"error": "error", "warning": "warning", "note": "notice"}
 
 
 def render(report: Report) -> str:
@@ -124,7 +117,7 @@ def _list_commands(report: Report, problems: list[Problem]) -> Iterator[tuple[st
     locator = FileLocator(report)
     tolerated = list_tolerated(report)
     for problem in problems:
-        kind = _COMMANDS[LEVELS[problem.severity]] if problem.enforced else "notice"
+        kind = LEVELS[problem.severity] if problem.enforced else "notice"
         if kind == "error" and tolerated.issuperset(result.key for result in problem.results):
             kind = "warning"
         yield kind, partial(_problem_command, report, locator, kind, problem)

@@ -23,7 +23,6 @@ from auditor.reports.common.problems import list_lines
 from auditor.reports.common.unread import list_unread
 from auditor.reports.common.words import COMMAND
 
-suffix = ".json"
 presentation = Presentation("original", previous_run=True)
 
 OPTIONAL = frozenset(

@@ -45,8 +45,6 @@ from auditor.reports.common.words import (
     sentences,
 )
 
-suffix = ".xml"
-
 Case = tuple[str, str, str]
 """Class (the control), name, and the element inside: `failure`, `error`, `skipped` or nothing."""
 
@@ -73,10 +71,9 @@ def render(report: Report) -> str:
         families.setdefault(report.controls[control].family, []).append(("skipped", case))
     suites = [_suite(report, family, families[family]) for family in sorted(families, key=family_order)]
     kinds = [kind for cases in families.values() for kind, _ in cases]
-    head = (
-        f"<testsuites name={_attribute(f'auditor {report.organization}: {summary_line(report)}')} tests={_attribute(str(len(kinds)))}"
-        f" failures={_attribute(str(kinds.count('failure')))} errors={_attribute(str(kinds.count('error')))}>"
-    )
+    name = _attribute(f"auditor {report.organization}: {summary_line(report)}")
+    numbers = f'tests="{len(kinds)}" failures="{kinds.count("failure")}" errors="{kinds.count("error")}"'
+    head = f"<testsuites name={name} {numbers}>"
     return "\n".join(['<?xml version="1.0" encoding="UTF-8"?>', head, *suites, "</testsuites>", ""])
 
 
@@ -112,14 +109,9 @@ def _without_result(report: Report) -> list[Difference]:
 def _suite(report: Report, family: str, cases: list[tuple[str, Case]]) -> str:
     """Return the test suite of a control family."""
     kinds = [kind for kind, _ in cases]
-    numbers = " ".join(
-        f"{name}={_attribute(str(kinds.count(kind)))}"
-        for name, kind in (("failures", "failure"), ("errors", "error"), ("skipped", "skipped"))
-    )
-    stamp = _attribute(report.as_of.removesuffix("Z"))
-    lines = [
-        f"  <testsuite name={_attribute(view.family_title(family))} tests={_attribute(str(len(cases)))} {numbers} timestamp={stamp}>"
-    ]
+    numbers = f'failures="{kinds.count("failure")}" errors="{kinds.count("error")}" skipped="{kinds.count("skipped")}"'
+    name, stamp = _attribute(view.family_title(family)), _attribute(report.as_of.removesuffix("Z"))
+    lines = [f'  <testsuite name={name} tests="{len(cases)}" {numbers} timestamp={stamp}>']
     for _, (control, case, body) in cases:
         start = f"    <testcase classname={_attribute(control)} name={_attribute(case)}"
         lines.append(f"{start}>{body}</testcase>" if body else f"{start}/>")

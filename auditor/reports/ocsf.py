@@ -25,8 +25,6 @@ from auditor.reports.common.shared import (
 )
 from auditor.reports.common.words import CONFIRMED, KNOWN, escape_controls, escape_line, one_line, sentences
 
-suffix = ".jsonl"
-
 VERSION = "1.4.0"
 """Version of the schema."""
 _SEVERITIES = {"low": (2, "Low"), "medium": (3, "Medium"), "high": (4, "High"), "critical": (5, "Critical")}

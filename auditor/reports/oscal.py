@@ -25,6 +25,7 @@ from auditor.model.report import Finding, Report, Result
 from auditor.reports.common import assumptions, questions, services, view
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import (
+    FAILED,
     control_headline,
     coverage,
     describe_waiver,
@@ -40,7 +41,6 @@ from auditor.reports.common.shared import (
 from auditor.reports.common.words import CONFIRMED, KNOWN, encode_text, one_line, sentences
 from auditor.words import plural
 
-suffix = ".oscal.json"
 presentation = Presentation("by_aspect")
 
 VERSION = "1.1.3"
@@ -48,7 +48,6 @@ NAMESPACE = "urn:auditor:oscal"
 """The namespace of properties that OSCAL does not define."""
 _IDS = uuid.uuid5(uuid.NAMESPACE_URL, NAMESPACE)
 _TOKEN = re.compile(r"[^\w.\-]")
-_FAILED = frozenset({"fail", KNOWN, "waived"})
 _OPEN = frozenset({"unknown", "error", CONFIRMED})
 
 
@@ -231,7 +230,7 @@ class _Document:
         """Return the finding for all results of a control and an aspect."""
         definition = self.report.controls[control]
         state = _state(results)
-        failed = [result for result in results if result.status in _FAILED]
+        failed = [result for result in results if result.status in FAILED]
         status: dict[str, Any] = {"state": "satisfied" if state == "pass" else "not-satisfied"}
         status["reason"] = {"pass": "pass", "waived": "other"}.get(state, "fail")
         if state == "waived":

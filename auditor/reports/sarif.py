@@ -9,8 +9,6 @@ from collections.abc import Iterator
 from auditor.model.report import Report
 from auditor.reports.common.sarif_model import imported, results, run, serialize
 
-suffix = ".sarif"
-
 
 def render(report: Report) -> str:
     """Return the log as JSON."""

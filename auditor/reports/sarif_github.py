@@ -10,7 +10,6 @@ from auditor.model.report import Report
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.sarif_model import preflight, results, run, serialize, upload_check
 
-suffix = ".sarif"
 presentation = Presentation("joined")  # code scanning would close the alerts of existing findings
 
 

@@ -20,12 +20,8 @@ _LEVELS = {"error": "failure", "warning": "warning", "notice": "notice"}
 
 def send(server: Server, target: Target, report: Report, code: int) -> str:
     """Create the check run and return the outcome as a sentence. Raises RequestError."""
-    notes_with_path = (
-        []
-        if report.comparison is None
-        else [note for note in annotate(report, report.comparison) if note.path][:MAX_ANNOTATIONS]
-    )
-    annotations = [_annotation(note) for note in notes_with_path]
+    notes = [] if report.comparison is None else annotate(report, report.comparison)
+    annotations = [_annotation(note) for note in notes if note.path][:MAX_ANNOTATIONS]
     output: dict[str, Any] = {"title": shorten(_title(report), 250), "summary": markdown.render(report)}
     check_run = server.send(
         "POST",

@@ -45,18 +45,7 @@ def find_events(
     StoreError."""
     if not names:
         return []
-    register = read_changes(
-        runtime,
-        store,
-        since=None,
-        period=None,
-        sample=None,
-        copy_from=None,
-        reread=False,
-        wait=False,
-        folder=folder,
-        only_stored=only_stored,
-    )
+    register = read_changes(runtime, store, folder=folder, only_stored=only_stored)
     rows = {row.id: row for name in names for row in [_find_row(register, name)]}
     return [_create_event(row) for row in rows.values()]
 

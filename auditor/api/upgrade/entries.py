@@ -4,7 +4,6 @@ Each entry gets the current IDs, and lists those of today's findings that it acc
 this audit may not show all of its findings. The baseline also gets the findings that existed in its own commit.
 """
 
-from collections.abc import Iterable
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -22,16 +21,15 @@ from auditor.api.evaluation import run_policies
 from auditor.api.projects import Project
 from auditor.api.runtime import Runtime
 from auditor.api.upgrade.unread import UnreadEvidence
-from auditor.api.waiver_updates import find_narrower_bounds, group_by_waiver
+from auditor.api.waiver_updates import find_narrower_bounds, group_by_waiver, list_below
 from auditor.collect.unread_sources import list_unread_sources
 from auditor.config import baseline
 from auditor.config.shared_edits import narrow_entries, rename_entry
 from auditor.errors import ConfigurationError, UsageError
-from auditor.model.configuration import UNEDITED_IMAGES, Known, WaiverSpec
+from auditor.model.configuration import UNEDITED_IMAGES, WaiverSpec
 from auditor.model.evidence import Evidence
 from auditor.model.facts.organization import CONFIRMATIONS
 from auditor.model.report import Report
-from auditor.policy import waivers
 from auditor.policy.baseline import as_entry, is_worse, record_findings, with_baseline, with_extent
 from auditor.policy.former_subjects import with_ids
 from auditor.policy.library import aliases
@@ -41,7 +39,6 @@ from auditor.readers.text import memo
 from auditor.readers.text.encoding import decode_text
 from auditor.reports.common.words import one_line, sentences
 from auditor.version import full_version, is_same_version
-from auditor.words import shorten_lines
 
 type _Bounds = dict[int, dict[str, Any]]
 """Index of a waiver -> its new `items`, `count` and `amount`."""
@@ -115,9 +112,9 @@ class _Upgrade:
                 narrowed[index] = new
         if narrowed:
             data = narrow_entries(path, data, narrowed, bounds)
-        self.outcome.changed.extend(_list_below(f"Updated the IDs of these waivers in {path}:", renamed))
+        self.outcome.changed.extend(list_below(f"Updated the IDs of these waivers in {path}:", renamed))
         heading = f"Narrowed these waivers in {path} to the findings of today:"
-        self.outcome.changed.extend(_list_below(heading, narrowed.values()))
+        self.outcome.changed.extend(list_below(heading, narrowed.values()))
         return data
 
     def _select_visible(self, bounds: _Bounds) -> _Bounds:
@@ -132,7 +129,7 @@ class _Upgrade:
             if (index in bounds or may_need_bounds) and any(self._unread.may_hide(control, it) for it in subjects):
                 hidden[index] = waiver
         heading = f"These waivers were not narrowed, because evidence is missing. {_READ_MORE.format('auditor waive --narrow')}"
-        self.outcome.open.extend(_list_below(heading, hidden.values()))
+        self.outcome.open.extend(list_below(heading, hidden.values()))
         return {index: keys for index, keys in bounds.items() if index not in hidden}
 
     def _find_control(self, waiver: WaiverSpec) -> str:
@@ -164,7 +161,7 @@ class _Upgrade:
             "These waivers were not narrowed, because they would then cover other results. Remove them, and run "
             "`auditor waive` for each problem."
         )
-        self.outcome.open.extend(_list_below(heading, unsafe.values()))
+        self.outcome.open.extend(list_below(heading, unsafe.values()))
         return {index: keys for index, keys in bounds.items() if index not in unsafe}
 
     def write_baseline(self) -> None:
@@ -187,9 +184,9 @@ class _Upgrade:
         if edit_baseline(self._project, self._evidence, {**entries, **narrowed}, origin):
             added = [entry for key, entry in entries.items() if entry != existing.get(key)]
             self.outcome.changed.append(f"Upgraded {file} to this version.")
-            self.outcome.changed.extend(_list_below("Added these findings, which existed in its commit:", added))
+            self.outcome.changed.extend(list_below("Added these findings, which existed in its commit:", added))
             self.outcome.changed.extend(
-                _list_below("Narrowed these entries to the findings of today:", narrowed.values())
+                list_below("Narrowed these entries to the findings of today:", narrowed.values())
             )
 
     def _add_from_commits(self, content: baseline.Baseline, origin: baseline.Origin) -> tuple[Entries, baseline.Origin]:
@@ -211,7 +208,7 @@ class _Upgrade:
         current = record_findings(report)
         worse = [entry for key, entry in kept.items() if key in current and is_worse(current[key], found[key])]
         heading = "The baseline accepts these findings, but they became worse after its commit. Fix or review them:"
-        self.outcome.open.extend(_list_below(heading, worse))
+        self.outcome.open.extend(list_below(heading, worse))
         # A confirmation that was not converted also lapses in that commit, but was no finding then.
         entries = {key: entry for key, entry in found.items() if not entry.subject.startswith(CONFIRMATIONS)} | kept
         if any(summary.list_remaining(self._apply(entries), self._options)):
@@ -238,11 +235,5 @@ class _Upgrade:
             elif line.state == "open" and not entry.items and entry.amount is UNSET and entry.aspect != "operation":
                 hidden.append(entry)
         heading = f"These baseline entries were not narrowed, because evidence is missing. {_READ_MORE.format('auditor baseline --upgrade')}"
-        self.outcome.open.extend(_list_below(heading, hidden))
+        self.outcome.open.extend(list_below(heading, hidden))
         return narrowed
-
-
-def _list_below(heading: str, entries: Iterable[WaiverSpec | Known]) -> list[str]:
-    """Return a heading and a line for each of the first entries. Without entries, return no lines."""
-    names = [f"{it.control}:{it.subject}" if isinstance(it, Known) else waivers.name(it) for it in entries]
-    return [heading, *shorten_lines([f"  {one_line(name)}" for name in names])] if names else []

@@ -145,11 +145,11 @@ def command(
         raise UsageError("--report and --demo cannot be combined.", "Remove one of the options.")
     click.get_current_context().with_resource(terminal.quote_audited_files())
     runtime, location = common.open_runtime(demo=demo, controls=controls), _parse_location(control)
-    if edits or settings:
-        if edits:
-            print_edits(find_audit("", document, store, runtime, shows_passes=False).report, prerequisite)
-        else:
-            print_settings(*find_settings(document, store, runtime))
+    if edits:
+        print_edits(find_audit("", document, store, runtime, shows_passes=False).report, prerequisite)
+        return 0
+    if settings:
+        print_settings(*find_settings(document, store, runtime))
         return 0
     if control == "production":
         explain_production(find_production(document, store, runtime), subject)
@@ -214,11 +214,8 @@ def _explain_results(audit: Audit, location: _Location | None, subject: str, wai
         return _print_waivers(report, results)
     report, results = _join_results(report, results)
 
-    row = (
-        next((row for row in services.rows(report) if [row.result.key] == [each.key for each in results]), None)
-        if location is None
-        else None
-    )
+    rows = services.rows(report) if location is None else []
+    row = next((row for row in rows if [row.result.key] == [each.key for each in results]), None)
     with terminal.console() as console:
         if row is not None:
             text.show_paths(report, row, console)

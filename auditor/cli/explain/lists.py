@@ -17,9 +17,7 @@ from auditor.reports.text.settings_list import NightlyApp, describe_settings
 def print_edits(report: Report, prerequisite: int) -> None:
     """Print the list for the team. `prerequisite`: the number of the only one to plan, 0 for all edits."""
     is_short = not (prerequisite or common.setting("verbose"))
-    output = list(describe_edits(report, terminal.explain_command(), prerequisite, is_short=is_short))
-    with terminal.console() as console:
-        lines.show(output, console, lines.width_of(console))
+    terminal.print_lines(list(describe_edits(report, terminal.explain_command(), prerequisite, is_short=is_short)))
 
 
 def print_settings(report: Report, evidence: Evidence | None) -> None:
@@ -29,8 +27,7 @@ def print_settings(report: Report, evidence: Evidence | None) -> None:
     if evidence is None:
         text = "A report does not show whether the nightly audit needs an App. `auditor doctor` links to its form."
         output += [lines.EMPTY, lines.unbroken(text, 0, "dim")]
-    with terminal.console() as console:
-        lines.show(output, console, lines.width_of(console))
+    terminal.print_lines(output)
 
 
 def _find_apps(report: Report, evidence: Evidence) -> Iterator[NightlyApp]:

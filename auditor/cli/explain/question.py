@@ -12,7 +12,6 @@ from auditor.model.record import group_by
 from auditor.model.report import Report, Result
 from auditor.reports.common import shared
 from auditor.reports.common.words import escape_controls, one_line
-from auditor.reports.text import lines
 from auditor.reports.text.lines import EMPTY, Line, unbroken
 from auditor.words import and_more, plural, shorten_list
 
@@ -23,8 +22,7 @@ def print_question(report: Report, number: int, note: str) -> None:
     """Print the question with this number, and a note below it."""
     content = list(_describe(report, report.questions[number - 1], number))
     content += [EMPTY, Line(Text(note, "yellow"), keeps_code=True)] if note else []
-    with terminal.console() as console:
-        lines.show(content, console, lines.width_of(console))
+    terminal.print_lines(content)
 
 
 def print_references(report: Report, results: list[Result]) -> None:
@@ -39,8 +37,7 @@ def print_references(report: Report, results: list[Result]) -> None:
         command = f"{terminal.explain_command()} {shorten_id(one_line(found[0][1].id))}"
         title = Text(f"Questions (for the answers, run `{command}`):")
         rows = [Line(Text.assemble((f"Q{number} ", "yellow"), one_line(each.id)), 2, 2) for number, each in found]
-        with terminal.console() as console:
-            lines.show([EMPTY, Line(title, keeps_code=True), *rows], console, lines.width_of(console))
+        terminal.print_lines([EMPTY, Line(title, keeps_code=True), *rows])
 
 
 def _describe(report: Report, question: Question, number: int) -> Iterator[Line]:

@@ -14,7 +14,7 @@ from auditor.model.report import Report, Result
 from auditor.reports.common import assumptions, change_entries, changes, services
 from auditor.reports.common.fallback_locations import FileLocation, FileLocator
 from auditor.reports.common.readiness import change_marks
-from auditor.reports.common.shared import LEVELS, fixes, headline, short_reasons
+from auditor.reports.common.shared import fixes, headline, short_reasons
 from auditor.reports.common.words import escape_workflow_commands, one_line, sentences, split_code
 from auditor.words import and_more, inflect, more_lines, plural, shorten, shorten_list
 
@@ -22,7 +22,8 @@ Level = Literal["error", "warning", "notice"]
 ORDER: tuple[Level, ...] = ("error", "warning", "notice")
 LONGEST = 1_000
 """Maximum number of characters of a line in an annotation."""
-_LEVELS: dict[str, Level] = {"error": "error", "warning": "warning", "note": "notice"}
+LEVELS: dict[str, Level] = {"critical": "error", "high": "error", "medium": "warning", "low": "notice"}
+"""Severity -> level of its annotations."""
 _MOST_NAMES = 5
 """Maximum number of resources or disabled checks that an annotation lists."""
 _MOST_FIX_LINES = 15
@@ -161,7 +162,7 @@ def _level(report: Report, difference: Difference) -> Level:
     control = report.controls.get(difference.control)
     if control is None or not control.enforced:
         return "notice"
-    return _LEVELS[LEVELS[control.severity]] if difference.change in FAILING else "warning"
+    return LEVELS[control.severity] if difference.change in FAILING else "warning"
 
 
 def _describe(

@@ -304,26 +304,18 @@ def group_alike(
     groups: dict[object, Group] = {}
     for difference in sorted(differences, key=lambda difference: by_severity and _severity_order(report, difference)):
         result = None if difference.is_question or find_entry_error(report, difference) else current.get(difference.key)
-        findings = (
-            tuple((finding.message, finding.at, finding.whole_fix) for finding in result.findings)
-            if result is not None
-            else ()
-        )
-        reasons = tuple((reason.gap, reason.text) for reason in result.reasons) if result is not None else ()
-        groups.setdefault(
-            (
-                difference.control,
-                difference.aspect,
-                difference.shown_as,
-                difference.upgrade,
-                findings,
-                reasons,
-                difference.is_question and difference.why,
-                result.about if result is not None else "",
-            ),
-            [],
-        ).append((difference, result))
+        change = difference.shown_as, difference.upgrade, difference.is_question and difference.why
+        key = difference.control, difference.aspect, change, _identify_content(result)
+        groups.setdefault(key, []).append((difference, result))
     return list(groups.values())
+
+
+def _identify_content(result: Result | None) -> object:
+    """Return a key that is equal for results with the same findings, reasons and description."""
+    if result is None:
+        return (), (), ""
+    findings = tuple((finding.message, finding.at, finding.whole_fix) for finding in result.findings)
+    return findings, tuple((reason.gap, reason.text) for reason in result.reasons), result.about
 
 
 def group_repeated(
@@ -368,12 +360,9 @@ def merge_unknown(report: Report, groups: list[Group]) -> list[list[Group]]:
     merged: dict[object, list[Group]] = {}
     for number, group in enumerate(groups):
         difference, result = group[0]
-        is_separate = result is None or difference.change != "newly unknown" or difference.why
-        key = (
-            None
-            if is_separate or result is None
-            else tuple((cause.reason, cause.hint) for cause in causes(report, result))
-        )
+        key = None
+        if result is not None and difference.change == "newly unknown" and not difference.why:
+            key = tuple((cause.reason, cause.hint) for cause in causes(report, result))
         merged.setdefault(key or number, []).append(group)
     return list(merged.values())
 
@@ -410,11 +399,9 @@ def title(report: Report, difference: Difference, result: Result | None) -> str:
 
 def with_new_findings(result: Result, difference: Difference) -> Result:
     """Return a result with only its new findings."""
-    return (
-        replace(result, findings=[result.findings[number] for number in difference.found])
-        if difference.found
-        else result
-    )
+    if not difference.found:
+        return result
+    return replace(result, findings=[result.findings[number] for number in difference.found])
 
 
 def differences_by_key(comparison: Comparison) -> dict[Key, Difference]:

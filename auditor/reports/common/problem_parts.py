@@ -23,7 +23,7 @@ from auditor.reports.common.assumptions import add_condition
 from auditor.reports.common.platform_limits import find_substitute
 from auditor.reports.common.readiness import ASSUMED, name_rows, readiness_of
 from auditor.reports.common.readiness.counts import list_services
-from auditor.reports.common.repeated import setting_of, without_names
+from auditor.reports.common.repeated import mask_names, setting_of
 from auditor.reports.common.service_plan import is_complete
 from auditor.reports.common.tiers import Tier, Tiers
 from auditor.reports.common.words import join_similar, one_line, sentences, split_code
@@ -225,7 +225,7 @@ def _wording(report: Report, result: Result) -> Hashable:
         return tuple(bool(each.example) for each in result.findings)  # `_other_steps` adds what differs
     if result.findings and all(map(_adds_rules, result.findings)):
         return frozenset(each.whole_fix for each in result.findings)  # one ruleset can add several rules
-    fixes = frozenset((each.risk, without_names(each.fix, result.subject)) for each in result.findings)
+    fixes = frozenset((each.risk, mask_names(each.fix, result.subject)) for each in result.findings)
     return setting_of(report, result) or (result.control, fixes)
 
 

@@ -326,7 +326,7 @@ def _propose_assumed_jobs(report: Report, row: services.Row, entries: list[Entry
 def merge_repeated(entries: Sequence[Entry]) -> list[Entry]:
     """Return the entries, with one for many that differ only in the names of their resources."""
     groups = group_by(
-        entries, lambda entry: (entry.state, repeated.without_names(entry.text + entry.instruction, entry.id))
+        entries, lambda entry: (entry.state, repeated.mask_names(entry.text + entry.instruction, entry.id))
     )
     merged = []
     for similar in groups.values():

@@ -138,11 +138,6 @@ def _mask(text: str, names: set[str]) -> str:
     return "".join(map(dict.fromkeys(names, "\0").get, parts, parts))
 
 
-def without_names(text: str, resource: str) -> str:
-    """Return a key that is equal for texts that differ only in the names of their resources."""
-    return _mask(text, _names(resource))
-
-
 def describe(report: Report, same: Sequence[Result], quote: Callable[[str], str] = one_line) -> str:
     """Return the sentence for the first result of a group: `The same finding affects 99 other resources (100
     repositories in total): a, b, c and 96 more.` `quote` escapes the name of a resource."""

@@ -36,7 +36,7 @@ FAILED = frozenset({"fail", "waived", KNOWN})
 """The statuses of a result that does not meet its control."""
 
 LEVELS = {"critical": "error", "high": "error", "medium": "warning", "low": "note"}
-"""The level of annotations and alerts by severity."""
+"""The level of alerts by severity."""
 
 VERDICTS = ("passed", "failed", "error", "unknown", "not evaluated")
 """Exit code -> the verdict in all formats for people."""
@@ -182,11 +182,9 @@ def specific_fixes(result: Result) -> list[str]:
 def fixes(report: Report, result: Result) -> list[str]:
     """Return how to fix a result. The fix of the control is added if a finding has none of its own."""
     specific = specific_fixes(result)
-    return (
-        specific
-        if specific and all(finding.fix for finding in result.findings)
-        else [*specific, report.controls[result.control].fix]
-    )
+    if specific and all(finding.fix for finding in result.findings):
+        return specific
+    return [*specific, report.controls[result.control].fix]
 
 
 def repository_path(report: Report, source: Source | None) -> str:

@@ -1,6 +1,6 @@
 """How directly a finding lets somebody change production. This orders the plans, and problems of equal severity."""
 
-from typing import Literal
+from typing import Literal, get_args
 
 from auditor.analysis.vocabulary.purposes import stages_of_title
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES
@@ -10,15 +10,7 @@ from auditor.model.report import AskedControl, Report, Result
 from auditor.reports.common import same_fix, services
 
 Tier = Literal["unreviewed", "outsider", "one_person", "credential", "prerequisite", "hygiene", "other_stage"]
-TIERS: tuple[Tier, ...] = (
-    "unreviewed",
-    "outsider",
-    "one_person",
-    "credential",
-    "prerequisite",
-    "hygiene",
-    "other_stage",
-)
+TIERS: tuple[Tier, ...] = get_args(Tier)
 """The most important first."""
 
 _PATH_CONTROLS = (

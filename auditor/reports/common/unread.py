@@ -33,7 +33,7 @@ def list_unread(report: Report) -> list[NotRead]:
     """Return everything that limits the results. It is empty only if no result is unknown, and nothing is left out."""
     sources = list(_list_sources(report))
     found = [
-        *_list_failed(report),
+        *list_failed(report),
         *sources,
         *_list_left_out(report),
         *_list_evidence(report, has_source=bool(sources)),
@@ -56,7 +56,8 @@ def describe(entry: NotRead) -> str:
     return f"{entry.what} ({entry.how})" if entry.how else entry.what
 
 
-def _list_failed(report: Report) -> Iterator[NotRead]:
+def list_failed(report: Report) -> Iterator[NotRead]:
+    """Yield the configured sources that could not be read, or only in part."""
     clusters = {gap.path: gap for gap in reversed(report.gaps) if gap.kind == "cluster" and gap.origin == "live"}
     failed = {f"cluster {one_line(name)}": gap for name, gap in sorted(clusters.items())}
     if not clusters and (gap := find_unread_server(report)):

@@ -60,11 +60,6 @@ class Section(Record, frozen=True, kw_only=True):
     without_production: bool = False
     """Whether `status` is None because no production environment was found."""
 
-    @property
-    def numbered(self) -> bool:
-        """Return whether the family is a prerequisite."""
-        return self.number is not None
-
 
 class EvaluatedControl(Record, frozen=True, kw_only=True):
     """A control with its results."""
@@ -116,7 +111,7 @@ def other_families(report: Report) -> list[Section]:
         evaluated = sum(count for status, count in section.counts.items() if status != "not_applicable")
         return section.key == SHARED_FAMILY and not evaluated
 
-    return [section for section in sections(report) if not section.numbered and not is_idle_readiness(section)]
+    return [section for section in sections(report) if section.number is None and not is_idle_readiness(section)]
 
 
 def evaluated_controls(report: Report) -> list[EvaluatedControl]:

@@ -39,16 +39,7 @@ STATUS_NAMES: dict[Status, str] = {
     "not_applicable": "not applicable",
 }
 """Status -> name in texts."""
-AFTER_NUMBER: dict[Status, str] = {
-    "fail": "failed",
-    "error": "in error",
-    "unknown": "unknown",
-    KNOWN: "existing",
-    "waived": "waived",
-    CONFIRMED: "confirmed",
-    "pass": "passed",
-    "not_applicable": "not applicable",
-}
+AFTER_NUMBER: dict[Status, str] = STATUS_NAMES | {"error": "in error", KNOWN: "existing"}
 """Status -> word after a number, as in `2 failed`."""
 
 ASPECT_NAMES: dict[Aspect, str] = {

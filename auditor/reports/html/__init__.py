@@ -71,7 +71,6 @@ from auditor.reports.html.lazy_rows import LazyLists
 from auditor.reports.html.readiness_table import ReadinessTable
 from auditor.words import plural
 
-suffix = ".html"
 presentation = Presentation("shortened", previous_run=True)
 BATCH = 100
 """Number of template parts that are written at a time."""

@@ -13,7 +13,7 @@ from auditor.model.place import At
 from auditor.model.record import Record
 from auditor.model.report import Finding, Report, Result, WaiverLine
 from auditor.reports.common import first_steps, repeated, shared, view
-from auditor.reports.common.words import ALL_STATUSES, CONFIRMED, KNOWN, escape_controls, one_line
+from auditor.reports.common.words import CONFIRMED, KNOWN, escape_controls, one_line
 
 MOST_ROWS = 10
 """Maximum number of results of a control that are all shown. If there are more, only the first `FIRST_ROWS` are shown;
@@ -264,13 +264,12 @@ def chapters(report: Report, sections: list[ControlSection]) -> list[tuple[str, 
 
 def filters(report: Report) -> dict[str, Any]:
     """Return the values of the filters: statuses with their numbers, severities, and frameworks with their clauses."""
-    counts = view.count_statuses(report.results)
     clauses: dict[str, set[str]] = {}
     for control in report.controls.values():
         for key, control_clauses in control.frameworks.items():
             clauses.setdefault(one_line(key), set()).update(one_line(clause) for clause in control_clauses)
     return {
-        "statuses": [(status, counts[status]) for status in ALL_STATUSES if status in counts],
+        "statuses": list(view.count_statuses(report.results).items()),
         "severities": [s for s in reversed(SEVERITIES) if any(c.severity == s for c in report.controls.values())],
         "frameworks": [
             (key, view.framework_title(report, key), sorted(names)) for key, names in sorted(clauses.items())

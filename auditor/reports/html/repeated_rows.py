@@ -26,14 +26,9 @@ class Table(NamedTuple):
     more: list[tuple[GapRow, str]]
 
 
-def _arrange(groups: list[tuple[list[GapRow], str]], most: int) -> Table:
-    """Show the first row of the first `most` groups. Rows that repeat another one come last."""
-    first = [(rows[0], sentence) for rows, sentence in groups]
-    return Table(first[:most], first[most:] + [(row, "") for rows, _ in groups for row in rows[1:]])
-
-
 def gap_table(report: Report, most: int) -> Table:
-    """Group the gaps that have the same type, reason and hint. Those with the most unknown results come first."""
+    """Group the gaps that have the same type, reason and hint. Those with the most unknown results come first.
+    Only the first row of the first `most` groups is shown."""
     results: list[set[int]] = [set() for _ in report.gaps]
     for index, result in enumerate(report.results):
         for reason in result.reasons:
@@ -48,14 +43,15 @@ def gap_table(report: Report, most: int) -> Table:
         numbers.sort(key=lambda number: -len(results[number]))
         rows = [GapRow(report.gaps[n], shared.explain_gap(report, n), len(results[n])) for n in numbers]
         groups.append((rows, _describe_gaps(rows, count_unknown(numbers))))
-    return _arrange(groups, most)
+    first = [(rows[0], sentence) for rows, sentence in groups]
+    return Table(first[:most], first[most:] + [(row, "") for rows, _ in groups for row in rows[1:]])
 
 
 def _group_gaps(gaps: list[Gap]) -> list[list[int]]:
     """Return the indexes of the gaps in groups. A gap that does not repeat for many resources is alone."""
     by_key: dict[Hashable, list[int]] = {}
     for number, gap in enumerate(gaps):
-        texts = (repeated.without_names(text, gap.path) for text in (gap.reason, gap.hint))
+        texts = (repeated.mask_names(text, gap.path) for text in (gap.reason, gap.hint))
         by_key.setdefault((gap.kind, *texts), []).append(number)
     groups = []
     for numbers in by_key.values():

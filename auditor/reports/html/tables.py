@@ -40,14 +40,8 @@ def criteria(report: Report) -> list[tuple[str, str, str, list[Criterion]]]:
                 for name in names
             ]
             rows.append(Criterion(id=clause, text=description.text if description else "", controls=controls))
-        frameworks.append(
-            (
-                framework.title if framework else key,
-                framework.edition if framework else "",
-                framework.url if framework else "",
-                rows,
-            )
-        )
+        title, edition, url = (framework.title, framework.edition, framework.url) if framework else (key, "", "")
+        frameworks.append((title, edition, url, rows))
     return frameworks
 
 
@@ -70,24 +64,15 @@ def flatten(value: dict[str, Any], path: str = "") -> list[tuple[str, str]]:
             texts.append(("leavers", "listed"))
         elif inner and key != "places":
             parts = inner if isinstance(inner, list) else [inner]
-            texts.append(
-                (
-                    name,
-                    ", ".join(
-                        " ".join(str(v) for v in part.values() if v) if isinstance(part, dict) else str(part)
-                        for part in parts
-                    ),
-                )
+            values = (
+                " ".join(map(str, filter(None, it.values()))) if isinstance(it, dict) else str(it) for it in parts
             )
+            texts.append((name, ", ".join(values)))
     return texts
 
 
 def format_size(count: int) -> str:
     """Return a size such as `1,234 B` or `12 kB`."""
-    return (
-        f"{count:,} B"
-        if count < 10_000
-        else f"{count / 1000:,.0f} kB"
-        if count < 10_000_000
-        else f"{count / 1e6:,.0f} MB"
-    )
+    if count < 10_000:
+        return f"{count:,} B"
+    return f"{count / 1000:,.0f} kB" if count < 10_000_000 else f"{count / 1e6:,.0f} MB"

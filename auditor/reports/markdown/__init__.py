@@ -38,7 +38,6 @@ from auditor.reports.markdown.page import (
 )
 from auditor.words import more_lines, shorten, shorten_list
 
-suffix = ".md"
 presentation = Presentation("marked", previous_run=True)
 
 _DETAILED = 15_000
@@ -106,13 +105,10 @@ def _family_section(report: Report) -> Section:
 
 def _family_row(section: view.Section) -> list[str]:
     """Return the row of a control family."""
-    status = (
-        f"{SIGNS[section.status]} {STATUS_NAMES[section.status]}"
-        if section.status
-        else "advice"
-        if any(section.counts.values()) and not section.without_production
-        else "not evaluated"
-    )
+    if section.status:
+        status = f"{SIGNS[section.status]} {STATUS_NAMES[section.status]}"
+    else:
+        status = "advice" if any(section.counts.values()) and not section.without_production else "not evaluated"
     share = f"{section.assessed} of {section.controls}"
     counts = section.counts
     unknown = counts.get("unknown", 0) + counts.get("error", 0)

@@ -13,7 +13,6 @@ from auditor.reports.text import finding, first_screen, lines
 if TYPE_CHECKING:
     from rich.console import Console
 
-suffix = ".txt"
 presentation = Presentation("marked", previous_run=True)
 
 WIDTH = 100

@@ -185,10 +185,7 @@ def _unknown_lines(report: Report, result: Result, groups: list[changes.Group]) 
     controls = changes.count_by_control(groups)
     summary = f"{plural(sum(controls.values()), 'new unknown result')} of {plural(len(controls), 'control')}"
     yield Line(Text(f"{finding.label(report, result)}  {summary}", f"bold {COLORS[result.status]}"), 0, 2)
-    for cause in changes.causes(report, result):
-        yield Line(Text.assemble(cause.reason, (f"   {cause.location}" if cause.location else "", "cyan")), 2, 2)
-        if cause.hint:
-            yield Line(Text.assemble(("Fix: ", "dim"), cause.hint), 2, 2, keeps_code=True)
+    yield from finding.causes([msgspec.structs.replace(cause, missing="") for cause in changes.causes(report, result)])
     names = ", ".join(f"{name} ({number})" if number > 1 else name for name, number in controls.items())
     yield Line(Text.assemble(("Controls: ", "dim"), names), 2, 2)
     yield Line(Text("To list the resources, add -v.", "dim"), 2, 2)

@@ -75,7 +75,7 @@ def findings(
         yield from excerpt(report, group[0], width, shown_excerpts)
     if (path := proof(report, result)) is not None:
         yield from services.steps(report, path)
-    yield from unknown_reasons(report, result) if fields else causes(shared.plain_reasons(report, result))
+    yield from causes(shared.unknown_reasons(report, result) if fields else shared.plain_reasons(report, result))
 
 
 def condition(report: Report, alike: list[Result], title: str) -> Iterator[Line]:
@@ -102,11 +102,6 @@ def location(report: Report, finding: Finding) -> Iterator[Line]:
         yield unbroken(f"recorded as {recorded}", 2, "dim")
     elif address := shared.page_url(report, finding.at):
         yield unbroken(address, 2, "cyan")
-
-
-def unknown_reasons(report: Report, result: Result) -> Iterator[Line]:
-    """Yield why a result is unknown, and what to do."""
-    return causes(shared.unknown_reasons(report, result))
 
 
 def causes(found: list[shared.Cause]) -> Iterator[Line]:

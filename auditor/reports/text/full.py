@@ -9,7 +9,7 @@ from auditor.analysis.postponed import find_omitted_controls
 from auditor.model.control import SEVERITIES, Aspect, Key, Status
 from auditor.model.record import group_by
 from auditor.model.report import Report, Result
-from auditor.reports.common import assumptions, changes, headings, repeated, shared, view
+from auditor.reports.common import assumptions, changes, headings, imported, repeated, shared, view
 from auditor.reports.common.priorities import Commands
 from auditor.reports.common.problems import list_problems, select_due
 from auditor.reports.common.questions import group_by_result
@@ -20,7 +20,6 @@ from auditor.reports.text import (
     finding,
     first_screen,
     heading,
-    imported,
     problems,
     questions,
     service_table,
@@ -69,7 +68,7 @@ def lines(report: Report, width: int, commands: Commands) -> Iterator[Line]:
     yield from _waived_lines(report)
     yield from _confirmed_lines(report)
     yield from _passed_lines(report, controls)
-    yield from [EMPTY, *imported.lines(report)] if report.imported else []
+    yield from [EMPTY, *_imported_lines(report)] if report.imported else []
     yield from _not_evaluated_lines(report)
     yield from _identification(report)
     yield EMPTY
@@ -126,7 +125,7 @@ def _existing_lines(report: Report) -> Iterator[Line]:
     if groups:
         yield EMPTY
     for (control, since), results in groups.items():
-        yield _entry("○ existing", "magenta", control, _list_resources(report, results), since.removeprefix("known "))
+        yield _entry("○ existing", "magenta", control, _list_resources(report, results), since)
     if mended := sum(entry.state == "mended" for entry in report.known):
         yield EMPTY
         subject = plural(mended, "finding of the baseline is fixed", "findings of the baseline are fixed")
@@ -193,6 +192,18 @@ def _passed_lines(report: Report, controls: list[view.EvaluatedControl]) -> Iter
             )
     if is_shortened:
         yield Line(Text(repeated.SEE_ALL, "dim"), 0, 2)
+
+
+def _imported_lines(report: Report) -> Iterator[Line]:
+    """Yield the findings of other tools."""
+    for run in report.imported:
+        yield Line(
+            Text.assemble(("Imported: ", "bold"), f"{imported.describe(run)}, without effect on the exit code"), 0, 2
+        )
+        for each in run.findings:
+            location = (f"{one_line(each.location)}  " if each.file else "", "cyan")
+            rule = (one_line(each.rule), "bold")
+            yield Line(Text.assemble(f"{each.level:<7}  ", location, rule, f"  {one_line(each.message)}"), 2, 9)
 
 
 def _not_evaluated_lines(report: Report) -> Iterator[Line]:

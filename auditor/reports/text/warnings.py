@@ -18,7 +18,7 @@ def list_warnings(report: Report) -> Iterator[str]:
     """Yield each warning as sentences."""
     mistakes = (each for each in question_list.list_entries(report) if each.is_setup)
     yield from shorten_lines([_describe_mistake(each) for each in mistakes], _MOST)
-    failed = (each for each in unread.list_unread(report) if each.how == unread.FAILED)
+    failed = (each for each in unread.list_failed(report) if each.how == unread.FAILED)
     yield from shorten_lines([f"Could not read {each.what}. {each.instruction}" for each in failed], _MOST)
     yield from shorten_lines(_list_errors(report), _MOST)
     yield from shorten_lines(list(map(unapplied.describe, unapplied.list_unapplied(report))), _MOST)

@@ -36,8 +36,6 @@ from auditor.reports.common.shared import (
 from auditor.reports.common.words import ASPECT_NAMES, CONFIRMED, KNOWN, STATUS_NAMES, escape_controls
 from auditor.reports.xlsx import rows as xlsx_rows
 
-suffix = ".xlsx"
-
 LONGEST = 32_000
 """Maximum number of UTF-16 code units in a cell. Excel allows 32,767."""
 MOST_ROWS = 1_048_000
@@ -330,18 +328,18 @@ def _controls(report: Report) -> Iterator[Sequence[str | int]]:
     for name, aspect, reason in unevaluated_aspects(report):
         reasons_.setdefault(name, []).append(f"{ASPECT_NAMES[aspect]}: {reason}")
     for name, control in sorted(report.controls.items()):
-        failed = any(counts.get(name, Counter())[status] for status in FAILED)
+        failed = any(counts[name][status] for status in FAILED)
         yield (
             name,
             control_headline(control, "fail" if failed else "pass"),
             control.severity,
             control.prerequisite or "",
             control.population.count,
-            *_status_counts(counts.get(name, Counter())),
+            *_status_counts(counts[name]),
             "; ".join(reasons_.get(name, [])),
             control.population.how,
             "; ".join(f"{key} {clause}" for key, clauses in control.frameworks.items() for clause in clauses),
-            counts.get(name, Counter())[CONFIRMED],
+            counts[name][CONFIRMED],
         )
 
 
@@ -353,7 +351,7 @@ def _criteria(report: Report) -> Iterator[Sequence[str | int]]:
             related = [
                 name for name, control in sorted(report.controls.items()) if clause in control.frameworks.get(key, ())
             ]
-            total = sum((counts.get(name, Counter()) for name in related), Counter[str]())
+            total = sum((counts[name] for name in related), Counter[str]())
             yield (
                 f"{framework.short} ({framework.edition})",
                 clause,
@@ -365,9 +363,9 @@ def _criteria(report: Report) -> Iterator[Sequence[str | int]]:
 
 
 def _count_by_control(report: Report) -> dict[str, Counter[str]]:
-    counts: dict[str, Counter[str]] = {}
+    counts = {name: Counter[str]() for name in report.controls}
     for result in (*report.results, *list_under_other_controls(report)):
-        counts.setdefault(result.control, Counter())[result.status] += 1
+        counts[result.control][result.status] += 1
     return counts
 
 

@@ -113,6 +113,11 @@ def list_new_findings(
             yield replace(result, findings=findings, status="fail", enforced=result.enforced or include_advice)
 
 
+def list_parts(problems: list[Problem]) -> list[Problem]:
+    """Return one record for each separate edit of the problems. A problem with one edit is its own part."""
+    return [part for problem in problems for part in problem.parts or [problem]]
+
+
 def rate_path(path: ProductionPath) -> Danger:
     """Return how dangerous an opened path is."""
     is_proven = bool(path.most)
@@ -316,11 +321,8 @@ def _list_loss_entries(report: Report, comparison: Comparison, regressions: list
 
 def _link_resolved_findings(entries: list[Entry], problems: list[Problem]) -> None:
     """Fill `resolved_by` of each entry."""
-    main_keys: dict[Key, Key] = {}  # finding -> the finding whose fix resolves it
-    for problem in problems:
-        for part in problem.parts or [problem]:  # a problem has one part for each separate edit
-            for result in part.results:
-                main_keys[result.key] = part.result.key
+    # Finding -> the finding whose fix resolves it
+    main_keys = {result.key: part.result.key for part in list_parts(problems) for result in part.results}
     for entry in entries:
         differences = {difference.key: difference for difference in entry.differences}
         for key, difference in differences.items():

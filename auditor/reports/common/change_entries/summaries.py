@@ -27,7 +27,7 @@ from auditor.model.place import At
 from auditor.model.question import append_answers
 from auditor.model.report import Report, Result
 from auditor.reports.common import causes, change_answer, changes, services, shared
-from auditor.reports.common.change_entries.grouping import Entry, is_blocking, list_new_findings, rate_path
+from auditor.reports.common.change_entries.grouping import Entry, is_blocking, list_new_findings, list_parts, rate_path
 from auditor.reports.common.priorities import rank
 from auditor.reports.common.problems import Problem
 from auditor.reports.common.readiness import change_marks
@@ -218,7 +218,7 @@ def _add_cause(summary: Summary, entry: Entry) -> Summary:
 
 def _summarize_findings(report: Report, problems: list[Problem], difference: Difference) -> Summary:
     """Return the summary of the first problem, with the risks of the others. `difference`: that of its main finding."""
-    parts = _list_parts(problems)
+    parts = list_parts(problems)
     first = parts[0]
     if _is_only_advice(report, parts):
         severity = "advice"
@@ -238,11 +238,6 @@ def _summarize_findings(report: Report, problems: list[Problem], difference: Dif
         example=first.example,
         others=_list_risks(report, parts[1:]),
     )
-
-
-def _list_parts(problems: list[Problem]) -> list[Problem]:
-    """Return one record for each separate edit of the problems. A problem with one edit is its own part."""
-    return [part for problem in problems for part in problem.parts or [problem]]
 
 
 def _list_risks(report: Report, parts: list[Problem]) -> list[str]:
@@ -276,7 +271,7 @@ def _summarize_path(report: Report, new_path: _NewPath, problems: list[Problem])
         at=at,
         edit=_get_edit(opened),
         fix=one_line(" ".join(dict.fromkeys(fixes))) or "Undo the change, or require an approval on this path.",
-        others=_list_risks(report, _list_parts(problems)),
+        others=_list_risks(report, list_parts(problems)),
     )
 
 

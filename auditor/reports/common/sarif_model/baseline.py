@@ -22,9 +22,9 @@ def with_baseline_state(
     report: Report, comparison: Comparison, results: list[sarif_om.Result]
 ) -> list[sarif_om.Result]:
     """Return all results with their state, followed by the removed ones."""
-    differences = changes.differences_by_key(comparison)
+    differences, current = changes.differences_by_key(comparison), changes.results_by_key(report)
     added = {report.results[number].identity for number in comparison.added if number < len(report.results)}
-    states = {result.identity: _state(differences.get(key)) for key, result in changes.results_by_key(report).items()}
+    states = {result.identity: _state(differences.get(key)) for key, result in current.items()}
     asked = {key: difference.why for key, difference in differences.items() if difference.is_question}
     questions = {result.identity: asked[result.key] for result in report.results if result.key in asked}
     for result in results:
@@ -32,7 +32,6 @@ def with_baseline_state(
         result.baseline_state = "new" if identity in added else states.get(identity, "unchanged")
         if identity in questions:
             result.message.text = f"{result.message.text or ''} New open question: {plain_text(questions[identity])}"
-    current = changes.results_by_key(report)
     removed = [
         difference
         for key, difference in differences.items()
@@ -42,13 +41,9 @@ def with_baseline_state(
 
 
 def _state(difference: Difference | None) -> str:
-    return (
-        "unchanged"
-        if difference is None
-        else "new"
-        if difference.change in NEW and difference.upgrade != "only"
-        else "updated"
-    )
+    if difference is None:
+        return "unchanged"
+    return "new" if difference.change in NEW and difference.upgrade != "only" else "updated"
 
 
 def _removed_result(report: Report, difference: Difference) -> sarif_om.Result:
