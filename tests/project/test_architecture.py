@@ -246,6 +246,7 @@ IMPORTS = {
     "analysis.tools.hooks.helm.helm.*": "",
     "analysis.(__init__|change_waivers|extents|outages|plan_limits|production|questions|readiness|scope|vocabulary)": "all",
     "analysis.(custom_proofs|joined_findings|parameter_direction|postponed|regressions|saved_commands)": "all",
+    "analysis.decisive_results": "all",
     "analysis.vocabulary.secrets": "workflow gocdnext",
     "analysis.rollouts.(__init__|past_runs|pod_settings)": "manifests kustomize chart",
     "collect.resolve": "workflow gocdnext",
