@@ -1,4 +1,5 @@
-"""Process archives on workers. Local ones read them from the recorded responses, Dask workers from the server."""
+"""Process archives on workers. Local ones read them from the recorded responses, Dask workers from the server.
+Workers also get the files of other repositories that the main process has read."""
 
 import functools
 import logging

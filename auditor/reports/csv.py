@@ -114,7 +114,8 @@ def _row_without_result(report: Report, name: str, aspect: str, subject: str, st
     cells = {"control": name, "aspect": aspect, "subject": subject, "status": status, "reasons": reason}
     cells["as_of"] = report.as_of
     if name in report.controls:
-        cells |= dict(zip(COLUMNS, _control(report, name), strict=False), frameworks=_frameworks(report, name))
+        cells.update(zip(COLUMNS, _control(report, name), strict=False))  # the first columns
+        cells["frameworks"] = _frameworks(report, name)
     return [cells.get(column, "") for column in COLUMNS]
 
 

@@ -238,7 +238,7 @@ IMPORTS = {
     "analysis.kubernetes.(__init__|values)": "workflow gocdnext manifests kustomize chart",
     "analysis.migrations": "migrations",
     "analysis.migrations.(__init__|presence)": "all",
-    "analysis.migrations.(documents|policy_sentences|repository_reader|topics)": WITH_SOURCES,
+    "analysis.migrations.(documents|policy_sentences|repository_reader)": WITH_SOURCES,
     "analysis.reconciliation": "workflow gocdnext manifests kustomize chart migrations",
     "analysis.reconciliation.fields": "manifests kustomize",
     "analysis.oidc_subjects": "terraform",

@@ -1,4 +1,4 @@
-"""Decode migrations that are saved in different encodings."""
+"""Decode migrations that are saved in different encodings, and limit their size."""
 
 import re
 

@@ -203,7 +203,8 @@ class ServiceOwners:
         """Return the rows to which the files of a repository belong."""
         is_service = repository in self._footprints and self._footprints[repository].kind == "service"
         own = {repository} if is_service else set()
-        return self._services.of_repository.get(repository, set()) | own or {repository} - {""}
+        rows = self._services.of_repository.get(repository, set()) | own
+        return rows or ({repository} - {""})
 
     def find(self, result: Result) -> set[str]:
         """Return the names of the rows of a result. There is none if the manifests settle it for all of them."""

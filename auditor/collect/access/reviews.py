@@ -10,7 +10,8 @@ from pathlib import Path
 from msgspec import UNSET
 from msgspec.structs import replace
 
-from auditor.collect.access.snapshots import KnownNames, Snapshot, StoredRuns, count_days
+from auditor.collect.access.snapshots import Snapshot, StoredRuns, count_days
+from auditor.collect.access.spelling import KnownNames
 from auditor.config import REVIEWS_FOLDER, list_review_files
 from auditor.config.baseline import is_date
 from auditor.errors import StoreError

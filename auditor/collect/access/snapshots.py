@@ -8,11 +8,11 @@ from typing import get_args
 
 from msgspec import Struct
 
+from auditor.collect.access.spelling import KnownNames
 from auditor.model.access import AccessRecord
 from auditor.model.facts.access import Grant, Permission, ServiceAccess
 from auditor.model.facts.reviews import HeldAccount
 from auditor.model.record import Remark
-from auditor.readers.text.decode import did_you_mean
 from auditor.words import join_quoted, shorten_list
 
 type Held = dict[str, list[tuple[str, Grant]]]
@@ -164,23 +164,3 @@ def list_unlisted_systems(service: ServiceAccess) -> set[str]:
 def count_days(start: str, end: str) -> int:
     """Return the days between the dates of two times."""
     return (date.fromisoformat(end[:10]) - date.fromisoformat(start[:10])).days
-
-
-class KnownNames:
-    """Suggests spellings among thousands of names in lower case. A typo leaves the start or the end of a name intact, so
-    they are sorted by both."""
-
-    def __init__(self, names: Iterable[str]) -> None:
-        self._by_start = sorted(names)
-        self._by_end = sorted(name[::-1] for name in self._by_start)
-
-    def suggest(self, written: str) -> str:
-        """Return "Did you mean `x`?" with the most similar neighbor in these two orders, or "" if none is similar."""
-        name = written.lower()
-        same_end = (one[::-1] for one in _list_neighbors(self._by_end, name[::-1]))
-        return did_you_mean(name, {*_list_neighbors(self._by_start, name), *same_end})
-
-
-def _list_neighbors(names: list[str], name: str) -> list[str]:
-    position = bisect_left(names, name)
-    return names[max(position - 2, 0) : position + 2]

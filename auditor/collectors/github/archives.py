@@ -1,5 +1,5 @@
 """Download the files of a repository at the head of its default branch: an archive, and the list of files that it
-should contain.
+should contain. A worker downloads with the credentials in its own environment.
 
 GitHub creates archives with `git archive`, which omits files with the attribute `export-ignore` and changes those with
 `export-subst`. Without the list, .gitattributes could therefore hide a file, or add an approval gate that the

@@ -19,7 +19,7 @@ _WITH_TEXTS = re.compile(
 )
 _TEXT_FIELD = re.compile(rb'"(?:body|comment|message|messageBody|patch|payload|tagName)"')
 type _Object = dict[str, Any]
-_LIST = re.compile(r"/(?:actions/(?:organization-)?|environments/[^/]+/)variables(?:\?|$)")
+_VARIABLE_LIST = re.compile(r"/(?:actions/(?:organization-)?|environments/[^/]+/)variables(?:\?|$)")
 
 
 def without_texts(request: str, body: bytes, ticket_pattern: str = "") -> bytes:
@@ -92,7 +92,7 @@ class _Page(msgspec.Struct, omit_defaults=True):
 
 def without_values(path: str, body: bytes) -> bytes:
     """Return the body of a response. Only the names remain of a list of variables, and nothing of an invalid one."""
-    if "variables" not in path or not _LIST.search(path):
+    if "variables" not in path or not _VARIABLE_LIST.search(path):
         return body
     try:
         return msgspec.json.encode(msgspec.json.decode(body, type=_Page))

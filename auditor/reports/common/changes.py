@@ -304,8 +304,8 @@ def group_alike(
     groups: dict[object, Group] = {}
     for difference in sorted(differences, key=lambda difference: by_severity and _severity_order(report, difference)):
         result = None if difference.is_question or find_entry_error(report, difference) else current.get(difference.key)
-        change = difference.shown_as, difference.upgrade, difference.is_question and difference.why
-        key = difference.control, difference.aspect, change, _identify_content(result)
+        presentation = difference.shown_as, difference.upgrade, difference.is_question and difference.why
+        key = difference.control, difference.aspect, presentation, _identify_content(result)
         groups.setdefault(key, []).append((difference, result))
     return list(groups.values())
 

@@ -4,18 +4,18 @@ value."""
 from collections.abc import Iterator, Sequence
 from typing import Any, Literal, cast
 
-from msgspec import UNSET, Struct, UnsetType
+from msgspec import UNSET, UnsetType
 
 from auditor.analysis.kubernetes.objects import Object, doubt_gap
 from auditor.analysis.vocabulary.controllers import ENGINES
 from auditor.collectors import Yielded
 from auditor.collectors.kubernetes.admission.attestors import TrustedAttestor
 from auditor.collectors.kubernetes.admission.extent import NEVER, Applicability
+from auditor.collectors.kubernetes.admission.policies import AnyPolicy
 from auditor.model.facts.kubernetes import AdmissionPolicy, Attestor, VerifyEntry, VerifyRule
 from auditor.model.gap import Gap, gap_at
 from auditor.model.place import At
 from auditor.model.record import Remark
-from auditor.readers.text.yaml import Node
 from auditor.words import list_cited, sentence
 
 
@@ -27,19 +27,6 @@ def reaches_production_pods(extent: Applicability) -> bool | None:
 def doubt_sentence(doubts: Sequence[str]) -> str:
     """Return why a result is uncertain, as a sentence."""
     return sentence(doubts[0] if doubts else "the result depends on evidence that is missing")
-
-
-class AnyPolicy(Struct, frozen=True):
-    """A policy of any admission controller."""
-
-    object: Object
-    id: str
-
-    def at(self, node: Node | None = None) -> At:
-        return self.object.at(node)
-
-    def spec(self, *path: str) -> Node | None:
-        return self.object.node.get("spec", *path)
 
 
 Failure = tuple[Literal["Fail", "Ignore"] | None, str]

@@ -6,7 +6,7 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
-from auditor.collectors.kubernetes.admission.facts import AnyPolicy
+from auditor.collectors.kubernetes.admission.policies import AnyPolicy
 from auditor.collectors.kubernetes.object_ids import claim_id
 from auditor.collectors.kubernetes.patterns.automata import TooComplex
 from auditor.collectors.kubernetes.patterns.globs import expand

@@ -7,7 +7,7 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
-from auditor.collectors.kubernetes.admission.facts import AnyPolicy
+from auditor.collectors.kubernetes.admission.policies import AnyPolicy
 from auditor.collectors.kubernetes.kyverno.kinds import POLICY
 from auditor.model.record import Remark
 from auditor.readers.text.node_builder import build_node

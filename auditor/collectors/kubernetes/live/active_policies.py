@@ -3,7 +3,6 @@ and receives requests."""
 
 from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime, timedelta
-from functools import cache
 
 from msgspec import UNSET, structs
 
@@ -110,7 +109,7 @@ class ActivePolicies:
     ) -> None:
         self._manifests, self._asking, self._kyverno_release = manifests, asking, kyverno_release
         self._objects = {identities[id(obj)]: obj for obj in manifests.objects}
-        self._engine = cache(self._read_engine)
+        self._engines: dict[tuple[str, str], _Engine] = {}
 
     def with_state(self, facts: Iterable[Yielded]) -> Iterator[Yielded]:
         """Return the facts. Policies that verify images also contain the reasons why they are not active."""
@@ -161,11 +160,14 @@ class ActivePolicies:
         if silent is not None:
             yield silent
 
-    def _read_engine(self, engine: str, kind: str) -> _Engine:
-        """Return the state of an admission controller for one kind of policy."""
-        webhooks = self._asking(engine, kind)
-        problems = [self._unavailable_controller(engine, webhooks), self._untrusted_webhook(engine, webhooks)]
-        return bool(webhooks), problems, self._missing_requests() if engine == KYVERNO else None
+    def _engine(self, engine: str, kind: str) -> _Engine:
+        """Return the state of an admission controller. It is determined once for each kind of policy."""
+        if (engine, kind) not in self._engines:
+            webhooks = self._asking(engine, kind)
+            problems = [self._unavailable_controller(engine, webhooks), self._untrusted_webhook(engine, webhooks)]
+            silence = self._missing_requests() if engine == KYVERNO else None
+            self._engines[engine, kind] = (bool(webhooks), problems, silence)
+        return self._engines[engine, kind]
 
     def _unavailable_controller(self, engine: str, asking: list[Webhook]) -> Remark | ManifestGap | None:
         """Return a problem if no replica of the controller is available.

@@ -71,6 +71,7 @@ def _select_deployment(item: Any) -> Any:
     """Return a Deployment. Only that of an admission controller has settings."""
     kept = select(item, _DEPLOYMENT)
     tree, name = ResponseDocument("", kept).tree(), item["metadata"]["name"]
+    # Only the kind, the name and the images identify a controller, so the object needs no document.
     deployment = Object("apps", "v1", "Deployment", "", name, tree, Document("", "", b""))
     return select(item, _CONTROLLER) if is_any_controller(deployment) else kept
 

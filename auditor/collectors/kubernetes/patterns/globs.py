@@ -67,7 +67,8 @@ def _split_alternatives(pattern: str, start: int) -> tuple[list[str], int]:
             begin = position + 1
             if char == "}":
                 return parts, begin
-        depth += {"{": 1, "}": -1}.get(char, 0)
+        if char in "{}":
+            depth += 1 if char == "{" else -1
         if depth > 20:
             raise TooComplex
         position += 2 if char == "\\" else 1

@@ -6,7 +6,7 @@ from msgspec import Struct
 
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
-from auditor.collectors.kubernetes.admission.facts import AnyPolicy
+from auditor.collectors.kubernetes.admission.policies import AnyPolicy
 from auditor.collectors.kubernetes.admission.refusals import object_defects
 from auditor.collectors.kubernetes.patterns.automata import RUN, STAR, Chars, Token
 from auditor.collectors.kubernetes.sigstore.refusals import FORMS, GLOB, keys_set, refusals

@@ -1,4 +1,5 @@
-"""The writers of values: the inputs of a run, variables, and the texts and code of events."""
+"""The writers of values: the inputs of a run, variables, and the texts and code of events. An argument that the
+description of a tool does not mention gives a question."""
 
 from collections.abc import Iterable, Iterator
 

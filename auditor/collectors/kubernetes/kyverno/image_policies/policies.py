@@ -5,7 +5,7 @@ from functools import partial
 from auditor.analysis.kubernetes.objects import Object
 from auditor.analysis.kubernetes.values import Reader, items
 from auditor.collectors.kubernetes.admission import refusals as api_server
-from auditor.collectors.kubernetes.admission.facts import AnyPolicy
+from auditor.collectors.kubernetes.admission.policies import AnyPolicy
 from auditor.collectors.kubernetes.kyverno.attestations import PolicyAttestation, policy_attestations
 from auditor.collectors.kubernetes.kyverno.image_policies.validations import (
     Demanded,
