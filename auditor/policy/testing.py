@@ -78,7 +78,7 @@ def _rule_lines(module: Module) -> list[int]:
 
 def data_for(controls: Mapping[str, Control]) -> bytes:
     """Return the data document for tests, with the default value of each parameter."""
-    return json.dumps({"parameters": resolve(controls, {})}, sort_keys=True).encode()
+    return json.dumps({"parameters": dict(sorted(resolve(controls, {}).items()))}).encode()
 
 
 def _outcome(policies: Policies, test: _Test, timeout: float) -> TestOutcome:
