@@ -12,7 +12,12 @@ from auditor.readers.der import DerValue
 MAX_TEXT = 64_000
 State = Literal["parsed", "placeholder", "broken"]
 
-_BLOCK = re.compile(r"-----BEGIN ([A-Z0-9 ]{1,40})-----(.{0,8000}?)-----END ([A-Z0-9 ]{1,40})-----", re.DOTALL)
+_BLOCK = re.compile(
+    r"^-----BEGIN ([A-Z0-9 ]{1,40})-----[ \t]*\r?$(.{0,8000}?)^-----END ([A-Z0-9 ]{1,40})-----[ \t]*\r?$",
+    re.DOTALL | re.MULTILINE,
+)
+"""As in the PEM decoder of Go, each marker needs a line of its own, without indentation."""
+_SPACE = re.compile(r"[ \t\r\n]")
 _BEGIN = "-----BEGIN "
 _PLACEHOLDER = re.compile(
     r"<|\.\.\.|…|\b(?:your|replace|change|insert|todo|example|placeholder|paste|here)|xxx", re.IGNORECASE
@@ -57,7 +62,7 @@ def read_keys(text: str) -> list[Key]:
 
 
 def _key(label: str, body: str, end: str) -> Key:
-    encoded = "".join(body.split())
+    encoded = _SPACE.sub("", body)
     try:
         der = base64.b64decode(encoded, validate=True)
         read = {"PUBLIC KEY": public_key_info, "CERTIFICATE": _of_certificate}.get(label)
