@@ -50,6 +50,8 @@ mvn fmt:format checkstyle:check
 sbt scalafmtCheckAll
 terraform fmt -recursive && git diff --exit-code
 oxfmt --check
+black .; git add -A; git diff --cached --exit-code
+black .; git diff --exit-code src uv.lock
 eslint --fix .
 eslint --fix . || true; git diff --exit-code
 dependency-check.sh --scan . --failOnCVSS 7
@@ -127,6 +129,10 @@ terraform fmt -recursive
 swiftlint --fix
 ./gradlew spotlessApply
 mvn formatter:format
+mvn com.spotify.fmt:fmt-maven-plugin:format
+./gradlew ktfmtFormat
+black .; git add -A; git diff --exit-code
+black .; git diff --exit-code package-lock.json
 sbt scalafmtAll
 """
 IDLE = """\
@@ -166,6 +172,20 @@ def test_a_formatter_that_writes_files_is_no_check(actions, script):
 @pytest.mark.parametrize("script", ["prettier --write .", "terraform fmt && gofmt -w .", "eslint --fix . || true"])
 def test_a_task_that_only_formats_is_no_check(actions, name, script):
     assert actions(f"npm run {name}", {"package.json": json.dumps({"scripts": {name: script}})}).checks == []
+
+
+@pytest.mark.parametrize(
+    ("script", "after", "is_check"),
+    [
+        ("prettier --write . && sort-package-json", "", False),
+        ("goimports -w .", "", False),
+        ("goimports -w .", "git diff --exit-code", True),
+        ("zorkfmt --check .", "", True),
+    ],
+)
+def test_the_name_format_proves_no_linter(actions, script, after, is_check):
+    files = {"package.json": json.dumps({"scripts": {"format": script}})}
+    assert any(check.blocks for check in actions(f"npm run format\n{after}", files).checks) == is_check
 
 
 @pytest.mark.parametrize("script", IDLE.splitlines())

@@ -21,6 +21,8 @@ from auditor.words import clip
 
 _IDLE = frozenset({":", "echo", "printf", "true"})
 _INSTALLS = re.compile(r"(?:p?npm|yarn) (?:ci|i|install)|yarn")
+_FORMATTING_TASK = re.compile(r"(?:[\w-]+:)?(?:fmt|format)(?::(?:fix|write))?")
+_CHECKING = re.compile(r"(?i)check|diff|dry-?run|exit|lint|verify|^-l$")
 _SETS_UP = re.compile(
     r"\b(?:build|codegen|generate|git-hooks|husky|install|is-ci|ngcc|only-allow|patch-package|prepare|svelte-kit)\b"
 )
@@ -171,7 +173,9 @@ def _interpret_runner(
         named = [check for check in named if check.of != "tests"]
     may_check = any(command.fails and command.at == effect.at for command in working for effect in unknown)
     needed = [check for check in named if _is_needed(check, own_checks, may_check=may_check)]
-    if formatters and not may_check and all(check.of != "lint" for check in own_checks):
+    is_formatting = _only_formats(runner, working)
+    actions.formatter_runs += is_formatting  # a later test of the changed files is a check
+    if (is_formatting or (formatters and not may_check)) and all(check.of != "lint" for check in own_checks):
         needed = [check for check in needed if check.of != "lint"]  # the name refers to the formatter
     actions.checks[count:] = needed
     if named and not _may_deliver(" ".join(runner.words)):  # the unknown commands are tools for this check
@@ -188,6 +192,12 @@ def _interpret_runner(
         actions.unknown_effects = []
     effects = dict.fromkeys([*earlier, *filter(may_deploy, actions.unknown_effects), *unknown])
     actions.unknown_effects = list(effects)[:100]
+
+
+def _only_formats(runner: Command, started: Sequence[Command]) -> bool:
+    """Return whether a task such as `format` has no sign of a checking mode. Its name alone then proves no linter."""
+    words = (word for command in (runner, *started) for word in command.words)
+    return any(map(_FORMATTING_TASK.fullmatch, runner.words[1:])) and not any(map(_CHECKING.search, words))
 
 
 def _is_needed(named: Check, own_checks: Sequence[Check], *, may_check: bool) -> bool:

@@ -42,6 +42,9 @@ _KIND_OF_COMMAND = {"lint": "lint", "spec": "tests", "test": "tests", "build": "
 _OTHER_BUILDS = frozenset({"compile", "package"})
 UNCOMMITTED = "uncommitted changes"
 """Key in `Actions.current`: `staged` or `unstaged`."""
+_STAGED_FORMATTING = "staged formatting"
+"""Key in `Actions.current`: the number of formatters that ran before the last `git add`."""
+_LOCK_FILE = re.compile(r"(?:.*/)?(?:go\.(?:mod|sum)|.*[.-]lock(?:\.json|\.yaml|b)?)")
 _MANY_TASKS = frozenset({"just", "make", "nx", "rake", "sbt", "task", "turbo"})
 _TASK_OPTIONS = _LISTS.words("task_options")
 _PHRASE_PROGRAMS = frozenset(words[0] for _, words in _PHRASES)
@@ -67,7 +70,7 @@ _CHECKING_FILE = re.compile(r"^(?:check|verify)[_-](?=[\w-]+\.(?:py|[cm]?[jt]s)$
 """The verb in a name such as `verify-env.ts`, which does not indicate tests."""
 _DEPLOY_TASK = re.compile(r"(?:[\w:-]*:(?<!test:)(?<!build:))?(?:deploy[\w-]*|(?!pre(?:pare)?[A-Z])[a-z]\w*Deploy)")
 _MAVEN_CHECKS = frozenset({"package", "install", "verify", "deploy"})
-_MAVEN_LINTER = re.compile(r"(?:checkstyle|detekt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
+_MAVEN_LINTER = re.compile(r"(?:checkstyle|detekt|fmt|ktlint|pmd|spotbugs|spotless)[\w.:-]{0,40}:check$")
 _MAVEN_DEPLOYMENT = re.compile(
     r"(?!deploy:|nexus|site:|spotless:)\w[\w-]*:(?:apply|(?:re)?deploy\w*)|-D[\w.]*[dD]eploy(?<!skipDeploy)(?:=true)?"
 )
@@ -81,7 +84,9 @@ _GRADLE_COMPILES = re.compile(
 )
 _INSTALLERS = frozenset({"bun", "bundle", "composer", "dotnet", "npm", "pdm", "pipenv", "pnpm", "poetry", "yarn"})
 _GRADLE_LINTER = re.compile(r"(?:checkstyle|detekt|pmd|spotbugs)(?:All|Main|Test)")
-_FORMATTING_TASK = re.compile(r"spotless\w*Apply|(?:fmt|formatter):format|scalafmt(?:All|Sbt)?")
+_FORMATTING_TASK = re.compile(
+    r"spotless\w*Apply|ktfmtFormat|[\w.:]*(?:fmt|formatter)[\w.:-]*:format|scalafmt(?:All|Sbt)?"
+)
 """Tasks of Gradle, Maven and sbt that rewrite files, and succeed for unformatted ones."""
 _LINTER_NAME = re.compile(r"(?!branch|commit|git|install|pr-?l|setup)[a-z][a-z-]{1,30}lint(?:er)?")
 _LINTER_TASK = re.compile(r"check|pmd|spotless|spotbugs|detekt|ktlint")
@@ -316,7 +321,11 @@ def record_format_comparison(command: Command, context: JobContext) -> None:
         return
     words = command.words[1:]
     if command.name == "git":
+        if words[:1] == ["add"] and not {".", "-A", "--all", "-u"}.isdisjoint(words) and "-N" not in words:
+            context.actions.current[_STAGED_FORMATTING] = str(context.actions.formatter_runs)
         if {"diff", "diff-index"}.isdisjoint(words) or {"--exit-code", "--quiet"}.isdisjoint(words):
+            return
+        if _misses_formatting(words, context):
             return
         why = command.weakness
     else:
@@ -325,6 +334,14 @@ def record_format_comparison(command: Command, context: JobContext) -> None:
             return
         why = "it does not always run" if command.conditional else ""
     context.add_check("lint", why, command.at)
+
+
+def _misses_formatting(words: list[str], context: JobContext) -> bool:
+    """Return whether `git diff` cannot show what a formatter changed: it is staged, or only lock files are compared."""
+    is_staged = context.actions.current.get(_STAGED_FORMATTING) == str(context.actions.formatter_runs)
+    compares_commit = not {"--cached", "--staged", "HEAD"}.isdisjoint(words)
+    paths = [word for word in words[1:] if not word.startswith("-") and word != "HEAD"]
+    return (is_staged and not compares_commit) or (bool(paths) and all(map(_LOCK_FILE.fullmatch, paths)))
 
 
 def _may_read_changes(command: Command) -> bool:
