@@ -11,10 +11,12 @@ from auditor.analysis.questions.app_files import PATHS
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import At, Gap
 from auditor.model.facts.repository import AppFile
+from auditor.readers.text.encoding import decode_text
 from auditor.readers.text.files import Unreadable
 from auditor.words import sentence
 
 _AUTOMERGE = re.compile(r"""\bautomerge["']?\s*:\s*true|:automerge(?!Disabled|Branch|Pr|Require)[A-Z]""")
+_STRING_OR_COMMENT = re.compile(r"""("(?:[^"\\\n]|\\.)*+"|'(?:[^'\\\n]|\\.)*+')|//.*|/\*(?s:.*?)(?:\*/|\Z)""")
 
 
 def find_app_files(root: Path, context: CollectContext) -> Iterator[AppFile]:
@@ -41,6 +43,10 @@ def find_automerge(
         source = context.mention(path, error.reason).source
         gaps.append(Gap("repository.renovate_merges", repository.name, reason, "file.unreadable", source=source))
         return None
-    lines = enumerate(document.data.decode(errors="replace").split("\n"), 1)
-    found = (number for number, line in lines if _AUTOMERGE.search(line) and not line.lstrip().startswith("//"))
-    return next((document.at(line=number) for number in found), UNSET)
+    lines = _remove_comments(decode_text(document.data).text).split("\n")
+    return next((document.at(line=number) for number, line in enumerate(lines, 1) if _AUTOMERGE.search(line)), UNSET)
+
+
+def _remove_comments(text: str) -> str:
+    """Return JSON5 with only the line breaks of its comments."""
+    return _STRING_OR_COMMENT.sub(lambda match: match[1] or "\n" * match[0].count("\n"), text)

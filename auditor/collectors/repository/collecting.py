@@ -48,8 +48,8 @@ _NOT_DEPLOYED = re.compile(
     r"^(?:docs?|\.github)/|^auditor\.yaml$|(?:^|/)(?:CODEOWNERS|LICENSE|NOTICE|\.gitignore)$|\.(?:md|rst)$"
 )
 _RENOVATE_FILES = (
-    "renovate.json", "renovate.json5", ".github/renovate.json", ".github/renovate.json5", ".renovaterc",
-    ".renovaterc.json", ".renovaterc.json5",
+    "renovate.json", "renovate.jsonc", "renovate.json5", ".github/renovate.json", ".github/renovate.jsonc",
+    ".github/renovate.json5", ".renovaterc", ".renovaterc.json", ".renovaterc.jsonc", ".renovaterc.json5",
 )  # fmt: skip
 """Renovate uses the first one that exists."""
 _NEW_FILE = "new.yaml"

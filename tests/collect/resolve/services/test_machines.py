@@ -256,6 +256,10 @@ UPDATE_CASES = {
     "Renovate waits for a person": ([], AUTOMERGE, settings()),
     "an App approves for Renovate": ([True], AUTOMERGE, settings(apps={"renovate-approve": WRITES})),
     "Renovate does not merge": (None, {"pay/renovate.json": {"extends": [":automergeDisabled"]}}, settings(None)),
+    "Renovate reads JSONC": ([True], {"pay/renovate.jsonc": '{"a": "https://b", "automerge": true}'}, settings(None)),
+    "Renovate ignores comments": (
+        None, {"pay/renovate.json5": "{automerge: false, // was automerge: true\n/*\nautomerge: true */}"}, settings(None)
+    ),
     "all but Dependabot": (
         None, bot(APPROVE, AUTO_MERGE, on="pull_request", **{"if": "github.actor != 'dependabot[bot]'"}), settings(APPROVING)
     ),
