@@ -82,7 +82,7 @@ _GITHUB = Claims(
     other_claims=None,
     corrections={"repo": "repository", "branch": "ref", "subject": "sub", "audience": "aud"},
     valid_values={
-        "sub": re.compile(r"[^*]+:[^*]+"),
+        "sub": re.compile(r"(?!repo:[^:]*[<>])[^*]+:[^*]+"),  # `<ORG>` is a placeholder
         "ref": re.compile(r"refs/[^*]+"),
         "repository": github_claims.REPOSITORY,
     },

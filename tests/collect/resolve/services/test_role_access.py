@@ -261,3 +261,9 @@ def test_the_fix_that_adds_an_environment_names_the_new_subject(tmp_path, has_ro
 def test_the_fix_of_a_role_says_that_an_environment_replaces_the_branch(tmp_path):
     fixes = collect(tmp_path, workflow(WITH_ROLE) | trust("*"), github()).service[PAY].fixes
     assert "`environment:NAME` instead of" in fixes[0].text
+
+
+@pytest.mark.parametrize(("name", "is_real"), [("pay", True), ("<REPO>", False)])
+def test_a_subject_with_a_placeholder_matches_no_token(tmp_path, name, is_real):
+    (fact,) = collect(tmp_path, role("", f"{name}:ref:refs/heads/main")).federation_trust.values()
+    assert [pin.real for pin in fact.pins if pin.claim == "sub"] == [is_real]
