@@ -20,7 +20,7 @@ from auditor.reports.common.problems import Problem, list_problems
 from auditor.reports.common.questions import list_open
 from auditor.reports.common.readiness import readiness_of
 from auditor.reports.common.readiness.counts import list_services
-from auditor.reports.common.words import one_line
+from auditor.reports.common.words import escape_line, one_line
 
 FIRST = 3
 """Number of entries that a first screen shows with their fixes."""
@@ -90,10 +90,10 @@ def select_shown(report: Report, problems: Sequence[Problem]) -> list[Problem]:
 def find_next(report: Report, problems: Sequence[Problem], unread: Sequence[NotRead], commands: Commands) -> str:
     """Return the command to run next. For the audit of a job, it begins with the download of the run."""
     if not report.saved_as:
-        return one_line(_choose_command(report, problems, unread, commands))
+        return escape_line(_choose_command(report, problems, unread, commands))
     commands = Commands(saved=report.saved_as, is_recorded=True)
     command = _choose_command(report, problems, unread, commands)
-    return one_line(" && ".join(filter(None, [saved_commands.format_download(report.saved_as), command])))
+    return escape_line(" && ".join(filter(None, [saved_commands.format_download(report.saved_as), command])))
 
 
 def _choose_command(report: Report, problems: Sequence[Problem], unread: Sequence[NotRead], commands: Commands) -> str:

@@ -204,6 +204,7 @@ def test_a_missing_token_precedes_other_problems(report: Report) -> None:
     commands = Commands([("--offline",)], folder="a")
     assert part(screen(report, commands=commands), "Next") == f"cd a && {AUDIT}"
     assert part(screen(report, commands=Commands(is_recorded=True)), "Next") == "auditor explain 1"
+    assert "cd 'a  b' && " in screen(report, commands=Commands(folder="a  b"))
 
 
 @pytest.mark.parametrize("name", ["a --offline", "auditor audit", "auditor explain --report b"])
