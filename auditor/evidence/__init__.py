@@ -105,7 +105,7 @@ def decode(data: bytes) -> Evidence:
     except msgspec.ValidationError as error:
         raise EvidenceError(f"not valid evidence for this version: {error}") from None
     except (msgspec.DecodeError, ValueError) as error:
-        raise EvidenceError(f"invalid JSON: {error}") from None
+        raise EvidenceError(f"invalid JSON: {error}", "Copy the file again, or run `auditor collect`.") from None
     for failure in inconsistencies(evidence, is_stored=True):
         raise EvidenceError(failure)
     return evidence

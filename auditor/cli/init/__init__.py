@@ -81,7 +81,7 @@ class _Options(NamedTuple):
 @common.option(
     "--api-url",
     metavar="URL",
-    help="API of GitHub Enterprise, such as https://HOST/api/v3 (default: the server in GITHUB_API_URL or GH_HOST, or github.com).",
+    help="API of GitHub Enterprise, such as https://HOST/api/v3 (default: github.com, or the server in GITHUB_API_URL or GH_HOST if this folder is a clone from it).",
 )
 @servers
 @common.option("--store", metavar="PLACE", help="Folder or bucket for the run store, such as s3://my-bucket/audits.")
