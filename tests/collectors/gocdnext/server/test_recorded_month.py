@@ -15,13 +15,14 @@ CORPUS = Path(os.environ.get("AUDITOR_CORPUS", "")) / "gocdnext-server"
 
 
 @pytest.mark.skipif(not CORPUS.is_dir(), reason="AUDITOR_CORPUS does not contain gocdnext-server")
-def test_the_recorded_month_has_no_finding_with_any_role(tmp_path):
+def test_the_recorded_month_has_no_finding_with_any_role(tmp_path, monkeypatch):
     world = json.loads((CORPUS / "clean/world.json").read_text())
     subprocess.run(["git", "clone", "-qb", "main", CORPUS / "clean/repo.bundle", tmp_path / "clone"], check=True)
     command = [sys.executable, CORPUS / "serve.py", CORPUS / "clean", "--port", "0"]
     with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as server:
         try:
             url, path = server.stdout.readline().split()[-1], tmp_path / "clone/auditor.yaml"
+            monkeypatch.setenv("GOCDNEXT_SERVER_URL", url)
             text = path.read_text().replace('version: "0.93"', f'url: "{url}"')
             path.write_text(f"{text}controls: {{select: {CONTROLS}}}\n")
             found = {
