@@ -26,7 +26,8 @@ def side(folder, line, text):
 def test_only_an_edited_gap_names_its_file(tmp_path, text, paths):
     old, new = (SimpleNamespace(files={FILE: name}, folder=tmp_path / name) for name in ("old", "new"))
     before, after = side(old.folder, 7, "image: $TAG"), side(new.folder, 9, text)
-    assert unknown_files.find(before, after, after, SimpleNamespace(old=old, new=new), Path()).paths == paths
+    moves = SimpleNamespace(old=old, new=new, changed={FILE})
+    assert unknown_files.find(before, after, after, moves, Path()).paths == paths
 
 
 @pytest.mark.parametrize(
