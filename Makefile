@@ -32,7 +32,7 @@ test-groups: ## run groups of CI, such as GROUPS='core browser' (default: lint w
 	.ci/run $(GROUPS)
 
 durations: ## record the durations by which tests are selected; TESTS=PATH limits this to some files
-	record=$$(mktemp -d) && $(BIN)/pytest -n auto --record=$$record --groups=core $(TESTS) \
+	record=$$(mktemp -d) && $(BIN)/pytest -n auto --record=$$record --groups=core,long $(TESTS) \
 	  && $(BIN)/python -m tests.plugins.durations tests/durations.txt $$record && rm -r $$record
 
 coverage:  ## show which lines the short tests reach

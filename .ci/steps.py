@@ -20,6 +20,7 @@ import outcomes
 ROOT = Path(__file__).resolve().parent.parent
 DEFAULT_GROUPS = ("lint", "wheel", "readme", "core")
 OTHER_GROUPS = {
+    "long": "the longest tests, such as the journeys",
     "lowest": "a second run of the quick tests, with the lowest versions of the dependencies",
     "cluster": "tests that need a Kubernetes API server",
     "kyverno": "tests that need Kyverno",
@@ -31,6 +32,8 @@ OTHER_GROUPS = {
 GROUPS = (*DEFAULT_GROUPS, *OTHER_GROUPS)
 CORE_PARTS = ("core-1", "core-2", "core-3")
 """The tests of `core`, divided by recorded duration for parallel jobs."""
+WITH_CORE = ("core", "long", *CORE_PARTS)
+"""The groups that run in one session of pytest."""
 SMALL_PROGRAMS = (
     "opa",
     "jq",
@@ -90,8 +93,8 @@ class Run:
     """One run of the selected groups, with its temporary folder."""
 
     def __init__(self, groups: Sequence[str], work: Path) -> None:
-        self.groups = ["core" if name in CORE_PARTS else name for name in groups]
-        self.core_selection = [name for name in groups if name in {"core", *CORE_PARTS}]
+        self.groups = ["core" if name in WITH_CORE else name for name in groups]
+        self.core_selection = [name for name in groups if name in WITH_CORE]
         self.work = work
         self.start = time.monotonic()
         self.times: list[str] = []

@@ -21,7 +21,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        groups: [wheel readme, core-1, core-2, core-3, lowest, cluster, kyverno, rollouts, browser, release]
+        groups: [wheel readme, core-1, core-2, core-3, long, lowest, cluster, kyverno, rollouts, browser, release]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     # Debian, because Ubuntu has no package chromium-headless-shell.

@@ -15,6 +15,10 @@ LABELS = pytest.StashKey[list[str]]()
 """The group of a test, and the other names by which `--groups` selects it."""
 NEVER_QUICK = pytest.StashKey[bool]()
 CORE_PARTS = ("core-1", "core-2", "core-3")
+LONGEST_IN_CORE = 1.5
+"""Seconds from which a test is in the group `long`. These tests are 1% of all, and take over a third of the time."""
+ALWAYS_IN_CORE = ("tests/safety/", "tests/releases/")
+"""The tests of credentials, stores and stored data, which run for each commit however long they take."""
 FORMATS = ("tests/model/test_formats.py", "tests/project/test_generated.py", "tests/schemas/test_schemas.py")
 
 
@@ -65,13 +69,14 @@ def label(items: Sequence[pytest.Item], files: Mapping[str, durations.File]) -> 
             is_new_and_quick = is_new and new_tests[path] <= durations.count_new_quick_tests(file)
             if (path, name) in quick or item.nodeid in misconfigurations or is_new_and_quick:
                 labels.append("quick")
-        if not group:
+        is_long = file.tests.get(name, 0) >= LONGEST_IN_CORE and not path.startswith(ALWAYS_IN_CORE)
+        if not group and not is_long:
             labels.append(parts.get(path) or CORE_PARTS[zlib.crc32(path.encode()) % len(CORE_PARTS)])
         if "quick" not in labels and (reason := short.find_reason(item, group, files)):
             item.stash[short.REASON] = reason
         else:
             labels.append("short")
-        yield [group or "core", *labels]
+        yield [group or ("long" if is_long else "core"), *labels]
 
 
 @functools.cache

@@ -42,7 +42,15 @@ def ci(monkeypatch, tmp_path):
 def test_the_default_run_names_the_groups_that_it_leaves_out(ci, capsys):
     assert ci() == (0, ["core", "lint", "readme", "wheel"])
     summary = capsys.readouterr().out.partition("== summary")[2]
-    assert re.findall(r"Left out: (\w+)", summary) == ["lowest", "cluster", "kyverno", "rollouts", "browser", "release"]
+    assert re.findall(r"Left out: (\w+)", summary) == [
+        "long",
+        "lowest",
+        "cluster",
+        "kyverno",
+        "rollouts",
+        "browser",
+        "release",
+    ]
 
 
 @pytest.mark.parametrize(

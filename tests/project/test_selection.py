@@ -66,6 +66,16 @@ def test_the_three_parts_together_are_exactly_core():
     assert sorted(number for part in parts for number in part) == core
 
 
+@pytest.mark.parametrize(
+    ("path", "seconds", "group"),
+    [("tests/test_a.py", 1.4, "core"), ("tests/test_a.py", 1.5, "long"), ("tests/safety/test_a.py", 9, "core")],
+)
+def test_a_long_test_is_left_out_of_core_unless_it_is_about_safety(path, seconds, group):
+    files = {path: File({durations.hash_name(f"{path}::test"): seconds})}
+    [labels] = groups.label([create_item(f"{path}::test")], files)
+    assert (labels[0], any(part in labels for part in groups.CORE_PARTS)) == (group, group == "core")
+
+
 def test_parts_have_a_similar_duration():
     files = {"a": File({"0": 1}), "b": File({"0": 1, "1": 1}), "c": File({"0": 1}, setup=2)}
     assert durations.divide(files, ["x", "y"]) == {"a": "y", "b": "y", "c": "x"}
