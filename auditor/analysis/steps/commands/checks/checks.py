@@ -321,6 +321,7 @@ def record_format_comparison(command: Command, context: JobContext) -> None:
         return
     words = command.words[1:]
     if command.name == "git":
+        # `git diff` omits staged changes. With `-N`, `git add` stages no content.
         if words[:1] == ["add"] and not {".", "-A", "--all", "-u"}.isdisjoint(words) and "-N" not in words:
             context.actions.current[_STAGED_FORMATTING] = str(context.actions.formatter_runs)
         if {"diff", "diff-index"}.isdisjoint(words) or {"--exit-code", "--quiet"}.isdisjoint(words):
