@@ -203,12 +203,16 @@ def find(files: Iterable[str], read: Callable[[str], bytes], declared: Declarati
         both = migrations.folders[home] + migrations.folders.get(home._replace(dialect=""), [])
         migrations.folders[home] = of_dialect(both, home.dialect)
     _marked_code(files, read, migrations)
+    projects = {home.path: paths[0] for home, paths in migrations.folders.items() if paths and paths[0].endswith(".py")}
     for folder, (_, first) in list(migrations.code.items()):
         if code_markers.may_use_builder(first) and all(home.path != folder for home in migrations.folders):
-            from auditor.analysis.migrations.builders.projects import read_project
-
             _add_builder_folder(folder, files, read, migrations, declared)
-            settings.projects[folder] = read_project(first, all_files, read)
+            projects[folder] = first
+    if projects:
+        from auditor.analysis.migrations.builders.projects import list_project_files, read_project
+
+        project_files = list_project_files(all_files)
+        settings.projects = {folder: read_project(first, project_files, read) for folder, first in projects.items()}
     return migrations
 
 

@@ -29,7 +29,7 @@ from auditor.analysis.migrations.repository_reader import RepositoryReader, desc
 from auditor.analysis.migrations.sql.locking import locks, may_lock
 from auditor.analysis.migrations.sql.reading import Readings
 from auditor.analysis.migrations.sql.timeouts import find_disabled_timeout, find_unread_part
-from auditor.analysis.migrations.steps import Folder, Step
+from auditor.analysis.migrations.steps import INVALID_CODE, Folder, Step
 from auditor.analysis.scope.services import get_entry
 from auditor.evidence.context import CollectContext, RepositoryRoot
 from auditor.model import Fact, Gap
@@ -44,6 +44,10 @@ from auditor.words import and_more, list_cited, sentence
 MAX_OLDER_MERGES = 2000
 """Commits before the audit period that are evaluated with the parameter `older`, if each merge is deployed."""
 _HINT = "Audit a clone that contains the tags and their history (`git fetch --tags --unshallow`)."
+_ERROR_HINTS = {
+    scripts.NO_GOOSE_UP: "Add `-- +goose Up` before the first statement.",
+    INVALID_CODE: "Correct the syntax in this line.",
+}
 
 
 def folder_facts(
@@ -129,7 +133,7 @@ def _changes(
     whole: bool,
 ) -> Iterator[tuple[str, Fact] | Gap | Assumed]:
     """Return the schema changes that can break the previous release, and the locks that can block it."""
-    if not any(_needs_releases(folder.steps) or _is_unclear(folder) for folder in folders):
+    if not any(_needs_releases(folder, folder.steps) or _is_unclear(folder) for folder in folders):
         return
     schemas = [replay(folder) for folder in folders]
     for past in map(pasts.read_history, folders):
@@ -143,10 +147,10 @@ def _changes(
         if doubt and not isinstance(past, Unreadable):
             released = Counter(step.content for step in past.old if not reader.context.older)
             new = Counter(step.content for step in folder.steps) - released
-            if _needs_releases([step for step in folder.steps if step.content in new]):
+            if _needs_releases(folder, [step for step in folder.steps if step.content in new]):
                 past = doubt
         if isinstance(past, Unreadable):
-            if _needs_releases(folder.steps) or (isinstance(past, ShallowClone) and _is_unclear(folder)):
+            if _needs_releases(folder, folder.steps) or (isinstance(past, ShallowClone) and _is_unclear(folder)):
                 at = reader.context.mention(reader.place.root / folder.path)
                 yield Gap(
                     "schema_change",
@@ -215,9 +219,9 @@ def _find_release_doubt(releases: Releases, reader: RepositoryReader) -> Unreada
     )
 
 
-def _needs_releases(steps: list[Step]) -> bool:
+def _needs_releases(folder: Folder, steps: list[Step]) -> bool:
     """Return whether previous releases are needed to evaluate migrations."""
-    return may_take(steps) or may_lock(steps)
+    return may_take(steps) or may_lock(folder, steps)
 
 
 def _is_unclear(folder: Folder) -> bool:
@@ -301,8 +305,7 @@ def _migration(folder: str, order: int, step: Step, *, known: bool) -> Iterator[
     if step.errors and not known:
         reason, line = step.errors[0]
         others = f" ({and_more(len(step.errors) - 1, '', commas=False)})" if len(step.errors) > 1 else ""
-        is_goose = reason == scripts.NO_GOOSE_UP
-        hint = "Add `-- +goose Up` before the first statement." if is_goose else "Write the statements explicitly."
+        hint = _ERROR_HINTS.get(reason, "Write the statements explicitly.")
         yield explain("schema_change", reason + others, line, hint)
     disabled = [
         Remark(message=f"`{name}` is disabled.", at=step.document.at(line=line, column=1))

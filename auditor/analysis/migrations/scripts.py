@@ -54,11 +54,13 @@ def folder(
             result.unread.append((file, error.message, error.line))
     result.laravel = scan.settings.projects.get(home.path, Project()).laravel
     result.dialect = _folder_dialect(home, {file: text for file, _, text in texts}, scan)
-    result.dialect = GRAMMARS.get(result.dialect, result.dialect)
+    result.dialect, result.is_dialect_known = GRAMMARS.get(result.dialect, result.dialect), bool(result.dialect)
     if code := {file: text for file, _, text in texts if file.endswith(BUILDER_SUFFIXES)}:
         from auditor.analysis.migrations.builders.shorthands import read_shorthands
 
         result.shorthands = read_shorthands(code)
+    else:
+        result.dialect = result.dialect or "postgres"  # for the types of Rails, and to compare the apps of Django
     for file, document, text in texts:
         result.steps.append(step(result, file, document, text, identify(file)))
     unread = [file for file in scan.unread if file.startswith(home.path + "/" if home.path else "")]
@@ -67,15 +69,15 @@ def folder(
 
 
 def _folder_dialect(home: Home, texts: dict[str, str], scan: MigrationFiles) -> str:
-    """Return the dialect of a folder, "" if the database of a schema builder is unknown. `texts`: the files by path."""
+    """Return the dialect of a folder, "" if the database of migrations in code is unknown. `texts`: the files by path."""
     declared = home.dialect or scan.settings.dialects.get(home.path) or dialect_in(home.path)
     if home.tool != "code":
         return declared or dialect(["\n".join(body for body, _ in parts(text)) for text in texts.values()])
-    if any(file.endswith(BUILDER_SUFFIXES) for file in texts):
-        from auditor.analysis.migrations.builders.frameworks import detect_dialect
+    from auditor.analysis.migrations.builders.frameworks import detect_dialect
 
-        return declared or detect_dialect(texts, scan.settings.projects.get(home.path, Project()).dialects)
-    return scan.settings.rails_dialect(home.path) or "postgres"
+    if any(file.endswith(".rb") for file in texts):
+        declared = declared or scan.settings.rails_dialect(home.path)
+    return declared or detect_dialect(texts, scan.settings.projects.get(home.path, Project()).dialects)
 
 
 def order(folder: Folder, unread: list[str]) -> None:

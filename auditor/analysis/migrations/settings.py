@@ -47,7 +47,7 @@ def is_settings_file(name: str) -> bool:
 
 
 class Project(Struct, frozen=True):
-    """The application around migrations that use a schema builder."""
+    """The application around migrations in code."""
 
     dialects: frozenset[str] = frozenset()
     """The databases that its drivers and settings name."""
@@ -71,7 +71,7 @@ class Settings(Struct):
     rails: dict[str, str] = {}
     """The dialect of each Rails application, by its folder."""
     projects: dict[str, Project] = {}
-    """The project of each folder whose migrations use a schema builder."""
+    """The project of each folder whose migrations are written in Python or use a schema builder."""
     labels: dict[str, str] = {}
     """The label of each Django app that sets one, by its folder."""
 

@@ -16,6 +16,8 @@ version; the rest of its name."""
 
 MAY_TAKE = "may change the schema or delete rows"
 """The reason that is reported for a call of an unknown program."""
+INVALID_CODE = "the code cannot be parsed"
+COMPLEX_CODE = "the code is too large or too complex"
 
 
 class Statement(Struct, frozen=True):
@@ -139,6 +141,8 @@ class Folder(Struct):
     unread: list[tuple[str, str, int]] = []
     """The file, reason and line of each part that could not be read."""
     dialect: str = ""
+    is_dialect_known: bool = True
+    """False if neither the code of the migrations nor their project names a database."""
     suffix: str = ""
     """The dialect in the names of the files, if the folder also contains files for other dialects."""
     database: str = ""

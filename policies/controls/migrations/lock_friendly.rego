@@ -18,7 +18,7 @@
 #   - It fails for `ATTACH PARTITION`, unless the key cannot be NULL and has a validated `CHECK` constraint.
 #     The result is unknown if this constraint has other values than the bounds. Operators are not compared.
 #     A default partition is not evaluated.
-#   - The result is unknown if such a statement is in a schema builder whose database is unknown.
+#   - The result is unknown if such a statement is in code whose database is unknown.
 #   - Migrations that were released before the audit period are not evaluated.
 # related_resources:
 #   - ref: https://www.postgresql.org/docs/current/explicit-locking.html
@@ -78,7 +78,7 @@ _locks[id] := change if {
 _fix(id) := {"fix": fix} if {
 	fix := _sql_fixes[input.schema_change[id].holds]
 } else := {"fix": _advice(input.schema_change[id].holds, suffix)} if {
-	[[_, suffix]] := regex.find_all_string_submatch_n(`\.([cm]?js|ts|cs|php|exs)#`, id, 1)
+	[[_, suffix]] := regex.find_all_string_submatch_n(`\.([cm]?js|ts|cs|php|exs|py|rb)#`, id, 1)
 } else := {}
 
 _advice(holds, suffix) := object.get(_index_fixes, suffix, _index_fixes.js) if {
@@ -142,5 +142,14 @@ _index_fixes := {
 		"Run `CREATE INDEX CONCURRENTLY orders_note ON orders (note)` as SQL, outside a transaction.",
 		"In Laravel, add `public $withinTransaction = false;`.",
 		"In Doctrine, return `false` from `isTransactional()`.",
+	]),
+	"py": concat(" ", [
+		"In Alembic, pass `postgresql_concurrently=True` to `create_index`,",
+		"inside `with op.get_context().autocommit_block():`.",
+		"In Django, use `AddIndexConcurrently` with `atomic = False`, and set `db_index=False` for a new field.",
+	]),
+	"rb": concat(" ", [
+		"Pass `algorithm: :concurrently` to `add_index`, or `index: { algorithm: :concurrently }` to `add_reference`.",
+		"Add `disable_ddl_transaction!` to the class.",
 	]),
 }

@@ -74,6 +74,6 @@ def test_statement_locks_a_table_in_use(collect, earlier, statement, expected):
 @pytest.mark.parametrize("has_transaction", [True, False])
 def test_a_lock_lasts_only_if_the_tool_uses_one_transaction(collect, file, text, switch, has_transaction):
     text = text.replace("SWITCH", "" if has_transaction else switch)
-    facts, _ = collect({file: text, "a.txt": "", "releases.yaml": "v1.0.0: [a.txt]\n"})
+    facts, _ = collect({file: text, "Gemfile": "gem 'pg'", "releases.yaml": "v1.0.0: [Gemfile]\n"})
     locks = [fact.holds for fact in facts.values() if isinstance(fact, SchemaChange) and fact.change == "lock"]
     assert [bool(holds) for holds in locks if holds != ""] == [True] * has_transaction

@@ -14,7 +14,7 @@ from auditor.analysis.migrations.builders.shorthands import expand_shorthands
 from auditor.analysis.migrations.builders.syntax import parse_file
 from auditor.analysis.migrations.sql import reading
 from auditor.analysis.migrations.sql.splitting import cut
-from auditor.analysis.migrations.steps import StatementAction, Step
+from auditor.analysis.migrations.steps import COMPLEX_CODE, INVALID_CODE, StatementAction, Step
 from auditor.analysis.migrations.syntax_trees import InvalidCode
 from auditor.readers.text.document import Document
 
@@ -61,9 +61,9 @@ def read_migration(
             _resolve_changes(step, calls.operations, laravel)
             _add_operations(step, calls.operations, dialect)
         except InvalidCode as error:
-            step.errors = [("the code cannot be parsed", error.args[0])]
+            step.errors = [(INVALID_CODE, error.args[0])]
         except ValueError, RecursionError:
-            step.errors = [("the code is too large or too complex", 1)]
+            step.errors = [(COMPLEX_CODE, 1)]
     else:
         step.errors.append(("the file uses no supported migration framework", 1))
     step.errors = list(dict.fromkeys(step.errors))

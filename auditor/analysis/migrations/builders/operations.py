@@ -11,10 +11,9 @@ from msgspec.structs import replace
 from auditor.analysis.migrations.actions import GENERATED, Action, Column, Opaque, Type, normalize_name, set_default
 from auditor.analysis.migrations.builders.frameworks import TABLE, Rule
 from auditor.analysis.migrations.datatypes import parse_type, type_by_name
-from auditor.analysis.migrations.sql import postgres
+from auditor.analysis.migrations.operation_locks import CHECKS_ROWS, create_index, describe_rewrite
 
 Fields = dict[str, Any]
-_CHECKS_ROWS = "checks all rows for NULL"
 _FIELDS = {option: field for field, options in TABLE.options.items() for option in options.split()}
 _STATEMENT = re.compile(
     r"(?i);|\b(?:alter|drop|truncate|delete\s+from)\s|\A\s*(?:update|create|insert|rename|call|do|set)\s"
@@ -188,12 +187,7 @@ def _describe_rewrite(fields: Fields) -> str:
     """Return why PostgreSQL rewrites a table to add a column, "" if it does not."""
     inner = _fields_of(fields.get("default"))
     default = f"{inner['function']}()" if "function" in inner else inner.get("text", fields.get("default"))
-    kind = "serial" if fields.get("type") in ("serial", "bigserial") else "int"
-    clause = f"DEFAULT {default}" if isinstance(default, str) and "(" in default else ""
-    try:
-        return postgres.read(f"ALTER TABLE t ADD c {kind} {clause}")[0].slow
-    except Opaque:  # a plain text, or SQL for another database
-        return ""
+    return describe_rewrite(default, fields.get("type"))
 
 
 def _change_column(table: str, fields: Fields) -> Iterator[Action]:
@@ -206,7 +200,7 @@ def _change_column(table: str, fields: Fields) -> Iterator[Action]:
     if verb == "drop_column":
         yield action
     elif verb in {"add", "redefine"}:
-        slow = _describe_rewrite(fields) if verb == "add" else _CHECKS_ROWS if column.required else ""
+        slow = _describe_rewrite(fields) if verb == "add" else CHECKS_ROWS if column.required else ""
         yield replace(action, verb="add column" if verb == "add" else "column", columns=(column,), slow=slow)
     elif verb == "rename_column":
         yield replace(action, verb="rename column", to=_text(fields.get("to")).lower())
@@ -216,7 +210,7 @@ def _change_column(table: str, fields: Fields) -> Iterator[Action]:
         if fields.keys() & {"default", "old_default"}:
             yield set_default(table, column)
         if column.required:
-            yield replace(action, verb="required", slow=_CHECKS_ROWS)
+            yield replace(action, verb="required", slow=CHECKS_ROWS)
         elif fields.keys() & {"nullable", "required"}:
             yield replace(action, verb="optional")
 
@@ -291,6 +285,6 @@ def convert(operation: Operation, children: list[Operation]) -> Iterator[Action 
     elif verb != "index":
         yield from (action for item in _each_column(fields) for action in _change_column(table, item))
     if fields.get("concurrently") is True:
-        yield Action("constraint", "index", table, what="CONCURRENTLY")
+        yield create_index(table, concurrently=True)
     elif verb == "index" or fields.get("indexed"):
-        yield Action("constraint", "index", table, slow="creates an index without CONCURRENTLY")
+        yield create_index(table)

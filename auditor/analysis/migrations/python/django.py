@@ -1,12 +1,14 @@
 """Read the operations of Django migrations."""
 
 import ast
+import re
 from collections.abc import Callable, Iterator
 
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Type
 from auditor.analysis.migrations.datatypes import type_by_class
+from auditor.analysis.migrations.operation_locks import CHECKS_ROWS, add_check, create_index, describe_rewrite
 from auditor.analysis.migrations.python.django_models import FieldColumn, ModelAction
 from auditor.analysis.migrations.python.python_rows import (
     Code,
@@ -56,6 +58,9 @@ _LINKS = ("ForeignKey", "OneToOneField", "ParentalKey")
 _COUNTS = frozenset({"AutoField", "BigAutoField", "SmallAutoField"})
 _NO_COLUMN = frozenset({"CompositePrimaryKey", "ForeignObject"})
 _ENDINGS_WITHOUT_COLUMN = ("GenericForeignKey", "GenericRelation", "TaggableManager")
+_FUNCTIONS = {"Random": "random()", "RandomUUID": "gen_random_uuid()", "UUID4": "uuidv4()", "UUID7": "uuidv7()"}
+"""The SQL of the functions for `db_default` that differ from row to row."""
+_NOT_NULL = re.compile(r"(?:check|condition)=[\w.]*Q\((?:\('(\w+)__isnull', False\)|(\w+)__isnull=False)\)[,)]")
 
 
 class Operations:
@@ -148,7 +153,9 @@ def _field(name: str, node: ast.AST | None) -> tuple[FieldColumn, Column | None]
         return FieldColumn(name), Column(name)
     column = literal(settings.get("db_column"))
     pattern = "" if isinstance(column, str) else "{}_id" if _is_link(node) else "{}"
-    field_column = FieldColumn(column.lower() if isinstance(column, str) else pattern.format(name), pattern)
+    indexed = literal(settings["db_index"]) if "db_index" in settings else _is_link(node) or kind == "SlugField"
+    indexed = bool(indexed or literal(settings.get("unique")))
+    field_column = FieldColumn(column.lower() if isinstance(column, str) else pattern.format(name), pattern, indexed)
     if kind == "GeneratedField":
         output_field = settings.get("output_field")
         type_ = _type(output_field) if isinstance(output_field, ast.Call) else Type()
@@ -221,16 +228,37 @@ def _table_name(written: str) -> str:
 def _define_field(call: ast.Call) -> Iterator[ModelAction]:
     """Read AddField or AlterField."""
     model, name = written_name(call, 0, "model_name", lower=False), written_name(call, 1, "name")
-    field_column, column = _field(name, argument(call, 2, "field"))
+    field, is_new = argument(call, 2, "field"), method_name(call) == "AddField"
+    field_column, column = _field(name, field)
+    if is_new:
+        default = argument(field, -1, "db_default") if isinstance(field, ast.Call) else None
+        slow = describe_rewrite(_FUNCTIONS.get(method_name(default))) if isinstance(default, ast.Call) else ""
+    else:
+        slow = CHECKS_ROWS if column is not None and column.required else ""
     yield ModelAction(
-        "add column" if method_name(call) == "AddField" else "column",
+        "add column" if is_new else "column",
         "table",
         model.lower(),
         field_column.column or name,
         columns=(column,) if column is not None else (),
         model=model,
         fields=((name, field_column),),
+        slow=slow,
     )
+
+
+def _add_index(call: ast.Call) -> Iterator[ModelAction]:
+    model = written_name(call, 0, "model_name", lower=False)
+    index = create_index(model.lower(), concurrently=method_name(call) == "AddIndexConcurrently")
+    yield ModelAction(index.verb, index.kind, index.name, what=index.what, slow=index.slow, model=model)
+
+
+def _add_check(call: ast.Call) -> Iterator[ModelAction]:
+    """Read AddConstraintNotValid, with which a field can become mandatory without a long lock."""
+    model = written_name(call, 0, "model_name", lower=False)
+    if match := _NOT_NULL.search(ast.unparse(call)):
+        for check in add_check(model.lower(), "", f"{match[1] or match[2]} IS NOT NULL"):
+            yield ModelAction(check.verb, check.kind, check.name, check.column, what=check.what, model=model)
 
 
 def _remove_field(call: ast.Call) -> Iterator[ModelAction]:
@@ -272,7 +300,10 @@ def _change_options(call: ast.Call) -> Iterator[ModelAction]:
 
 
 _MODELS: dict[str, Callable[[ast.Call], Iterator[ModelAction]]] = {
+    "AddConstraintNotValid": _add_check,
     "AddField": _define_field,
+    "AddIndex": _add_index,
+    "AddIndexConcurrently": _add_index,
     "AlterField": _define_field,
     "AlterModelOptions": _change_options,
     "AlterModelTable": _rename_table,

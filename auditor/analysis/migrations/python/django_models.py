@@ -8,14 +8,16 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action
+from auditor.analysis.migrations.operation_locks import create_index
 
 
 class FieldColumn(Struct, frozen=True):
     """The column of a field, "" if it has none. `pattern` derives the column from the name of the field, and is ""
-    if `db_column` sets it."""
+    if `db_column` sets it. `indexed`: Django creates an index for the field."""
 
     column: str
     pattern: str = "{}"
+    indexed: bool = False
 
 
 class ModelAction(Action, frozen=True):
@@ -35,6 +37,10 @@ class ModelAction(Action, frozen=True):
     """Whether the operation changes Django's state of the models."""
     in_database: bool = True
     """Whether the operation changes the database."""
+
+    @property
+    def has_indexed_field(self) -> bool:
+        return any(field.indexed for _, field in self.fields)
 
 
 class Model(Struct, frozen=True):
@@ -62,6 +68,10 @@ class Models(Struct):
         if not action.in_state:
             self.by_key = before
         return changes if action.in_database and old.managed and not old.proxy else []
+
+    def preview(self, action: Action) -> list[Action]:
+        """Return the changes of any action to the database, without updating the models."""
+        return Models(dict(self.by_key)).apply(action) if isinstance(action, ModelAction) else [action]
 
     def _changes(self, old: Model, action: ModelAction) -> Iterator[Action]:
         if action.verb == "create":
@@ -115,6 +125,8 @@ class Models(Struct):
             )
         if new_field.column and action.columns:
             yield _to_database_action(action, name=old.table, column=new_field.column)
+        if new_field.indexed and (action.verb == "add column" or not old_field.indexed):
+            yield create_index(old.table)
 
     def _remove_field(self, old: Model, action: ModelAction) -> Iterator[Action]:
         """Apply RemoveField or RenameField."""
@@ -143,6 +155,7 @@ def _to_database_action(action: Action, **changes: Any) -> Action:
         lenient=action.lenient,
         reads=action.reads,
         what=action.what,
+        slow=action.slow,
         of_model=action.of_model,
     )
     return replace(plain, **changes)

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import (
     GENERATED,
+    MADE_UP,
     Action,
     Column,
     Opaque,
@@ -17,6 +18,7 @@ from auditor.analysis.migrations.actions import (
     set_default,
 )
 from auditor.analysis.migrations.datatypes import type_by_class as typed
+from auditor.analysis.migrations.operation_locks import CHECKS_ROWS, add_check, create_index, describe_rewrite
 from auditor.analysis.migrations.python import django
 from auditor.analysis.migrations.python.python_rows import (
     CHANGING_METHODS,
@@ -29,7 +31,7 @@ from auditor.analysis.migrations.python.python_rows import (
     method_name,
     written_name,
 )
-from auditor.analysis.migrations.steps import Script
+from auditor.analysis.migrations.steps import COMPLEX_CODE, INVALID_CODE, Script
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "python.yaml")
@@ -52,8 +54,10 @@ def read(text: str, app: str = "") -> Script:
         with warnings.catch_warnings(action="ignore"):
             tree = ast.parse(text)
         _module(bind(tree, constants(tree)), script, app)
-    except SyntaxError, ValueError, RecursionError, MemoryError:
-        script.errors.append(("it is not valid Python", 0))
+    except SyntaxError as error:
+        script.errors.append((INVALID_CODE, error.lineno or 0))
+    except ValueError, RecursionError, MemoryError:
+        script.errors.append((COMPLEX_CODE, 0))
     return script
 
 
@@ -152,8 +156,42 @@ def _alchemy(node: ast.AST | None) -> Type:
 
 def _add(call: ast.Call, table: str) -> Iterator[Action]:
     name, place = _place(call, table)
-    column = _column(argument(call, place, "column"))
-    yield Action("add column", "table", name, column.name, columns=(column,))
+    definition = argument(call, place, "column")
+    column = _column(definition)
+    options = {keyword.arg: keyword.value for keyword in getattr(definition, "keywords", ())}
+    slow = describe_rewrite(_read_expression(options.get("server_default")))
+    yield Action("add column", "table", name, column.name, columns=(column,), slow=slow)
+    if literal(options.get("index")):
+        yield create_index(name)
+
+
+def _read_expression(node: ast.expr | None) -> str:
+    """Return the SQL of `sa.text("now()")` or `sa.func.now()`, "" for other values."""
+    if not isinstance(node, ast.Call):
+        return ""
+    return str(literal(argument(node, 0, "text"))) if method_name(node) == "text" else f"{method_name(node)}()"
+
+
+def _place_after_name(call: ast.Call, table: str) -> tuple[str, int]:
+    """Return the table of a new index or constraint, MADE_UP if it is no literal, and the next argument's position."""
+    if table:
+        return table, 1
+    schema, name = literal(argument(call, -1, "schema")), literal(argument(call, 1, "table_name"))
+    return join_qualified_name([str(schema or ""), name]) if isinstance(name, str) else MADE_UP, 2
+
+
+def _create_index(call: ast.Call, table: str) -> Iterator[Action]:
+    name, mode = _place_after_name(call, table)[0], argument(call, -1, "postgresql_concurrently")
+    is_explicit = name != MADE_UP and isinstance(mode, ast.Constant | None) and all(each.arg for each in call.keywords)
+    yield create_index(name, concurrently=bool(literal(mode)), is_explicit=is_explicit)
+
+
+def _create_check(call: ast.Call, table: str) -> Iterator[Action]:
+    name, place = _place_after_name(call, table)
+    condition = argument(call, place, "condition")
+    if name != MADE_UP:
+        text = str(literal(condition) or _read_expression(condition))
+        yield from add_check(name, literal(argument(call, 0, "constraint_name")), text)
 
 
 def _drop(call: ast.Call, table: str) -> Iterator[Action]:
@@ -167,7 +205,7 @@ def _alter(call: ast.Call, table: str) -> Iterator[Action]:
     for keyword in call.keywords:
         value = literal(keyword.value)
         if keyword.arg == "nullable" and value is not None:
-            yield Action("optional" if value else "required", "table", name, column)
+            yield Action("optional" if value else "required", "table", name, column, slow="" if value else CHECKS_ROWS)
         elif keyword.arg == "type_":
             yield Action("type", "table", name, column, type=_alchemy(keyword.value))
         elif keyword.arg == "server_default":
@@ -197,6 +235,8 @@ _OPERATIONS: dict[str, Callable[[ast.Call, str], Iterator[Action]]] = {
     "add_column": _add,
     "drop_column": _drop,
     "alter_column": _alter,
+    "create_check_constraint": _create_check,
+    "create_index": _create_index,
     "create_table": _create,
     "drop_table": _drop_table,
     "rename_table": _rename,

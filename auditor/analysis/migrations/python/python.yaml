@@ -5,10 +5,8 @@ harmless_alembic_operations:
   - autocommit_block
   - batch_alter_table
   - bulk_insert
-  - create_check_constraint
   - create_exclude_constraint
   - create_foreign_key
-  - create_index
   - create_primary_key
   - create_table_comment
   - create_unique_constraint
@@ -22,9 +20,6 @@ harmless_alembic_operations:
 # Operations of Django that change neither columns nor rows. Add an operation for indexes, constraints or options.
 harmless_django_operations:
   - AddConstraint
-  - AddConstraintNotValid
-  - AddIndex
-  - AddIndexConcurrently
   - AlterConstraint
   - AlterIndexTogether
   - AlterModelManagers

@@ -19,8 +19,8 @@ from auditor.analysis.migrations.ruby.operations import (
     new_columns,
 )
 from auditor.analysis.migrations.ruby.syntax import UNREAD, Literals, children, descendants
-from auditor.analysis.migrations.steps import Script
-from auditor.analysis.migrations.syntax_trees import line_of, parse, source_of
+from auditor.analysis.migrations.steps import INVALID_CODE, Script
+from auditor.analysis.migrations.syntax_trees import InvalidCode, line_of, parse, source_of
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "migration.yaml")
@@ -92,6 +92,8 @@ def read(text: str, dialect: str = "postgres") -> Script:
     script = Script()
     try:
         _Migration(parse(text, tree_sitter_ruby.language()), script).run()
+    except InvalidCode as error:
+        script.errors.append((INVALID_CODE, error.args[0]))
     except ValueError, RecursionError:
         script.errors.append(("it is not a valid Active Record migration", 0))
     if dialect in {"mysql", "sqlite"}:
@@ -407,7 +409,8 @@ class _Migration:
         for argument in children(node.child_by_field_name("arguments")):
             if argument.type == "pair":
                 key = self.literals.value(argument.child_by_field_name("key"))
-                read_value = self.literals.default if key == "default" or sets_default else self.literals.value
+                readers = {"default": self.literals.default, "index": self.literals.options}
+                read_value = self.literals.default if sets_default else readers.get(str(key), self.literals.value)
                 named[str(key)] = read_value(argument.child_by_field_name("value"))
             elif argument.type == "splat_argument":
                 value = self.literals.value(children(argument)[0])

@@ -1,20 +1,19 @@
 """Convert schema operations of Active Record to actions."""
 
-import re
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any
 
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.migrations.actions import Action, Column, Type, UnknownChange, set_default
+from auditor.analysis.migrations.actions import MADE_UP, Action, Column, Type, UnknownChange, set_default
 from auditor.analysis.migrations.datatypes import type_by_name
+from auditor.analysis.migrations.operation_locks import CHECKS_ROWS, add_check, create_index, describe_rewrite
 from auditor.analysis.migrations.ruby.syntax import UNREAD
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "operations.yaml")
 
-_NOT_NULL = re.compile(r"""\s*["`]?(\w+)["`]?\s+IS\s+NOT\s+NULL\s*""", re.IGNORECASE)
 _TYPES = {
     "string": "varchar",
     "integer": "int",
@@ -34,6 +33,8 @@ _IN_CHANGE_TABLE = {
     "change": "change_column",
     "change_default": "change_column_default",
     "change_null": "change_column_null",
+    "check_constraint": "add_check_constraint",
+    "index": "add_index",
     "remove": "remove_columns",
     "remove_belongs_to": "remove_reference",
     "remove_references": "remove_reference",
@@ -165,23 +166,32 @@ def create_table(call: Call) -> Iterator[Action]:
     yield Action("create", "table", name, columns=tuple(columns), lenient=lenient, open="as" in call.named)
 
 
-def change_table(call: Call, table: str) -> Iterator[Action]:
+def change_table(call: Call, table: str) -> Iterable[Action]:
     """Return the actions of a call in the block of `change_table`. Raises Opaque."""
-    if call.name in _NO_COLUMNS:
-        return
     operation = OPERATIONS.get(_IN_CHANGE_TABLE.get(call.name, call.name))
-    if operation is not None:
-        call.values.insert(0, table)
-        yield from operation(call)
-        return
-    for column in new_columns(call):
-        yield Action("add column", "table", table, column.name, columns=(column,))
+    if operation is None:
+        return _add(replace(call, values=[table]), new_columns(call))
+    return operation(replace(call, values=[table, *call.values]))
 
 
 def _add(call: Call, columns: list[Column]) -> Iterator[Action]:
-    lenient = call.named.get("if_not_exists") is True
+    lenient, slow = call.named.get("if_not_exists") is True, describe_rewrite(call.named.get("default"))
     for column in columns:
-        yield Action("add column", "table", call.text(0), column.name, columns=(column,), lenient=lenient)
+        yield Action("add column", "table", call.text(0), column.name, columns=(column,), lenient=lenient, slow=slow)
+    # A reference has an index by default. `add_column` ignores the option, but a table in a block does not.
+    index = call.named.get("index", call.name.endswith(("belongs_to", "reference", "references")))
+    if columns and index not in (None, False) and call.name not in {"add_column", "add_columns"}:
+        options = index if isinstance(index, dict) else {"algorithm": None if index is True else UNREAD}
+        yield from _add_index(replace(call, named=options))
+
+
+def _add_index(call: Call) -> Iterator[Action]:
+    table, algorithm = call.value(0), call.named.get("algorithm")
+    yield create_index(
+        table.lower() if isinstance(table, str) else MADE_UP,
+        concurrently=algorithm == "concurrently",
+        is_explicit=isinstance(table, str) and algorithm is not UNREAD,
+    )
 
 
 def _add_columns(call: Call) -> Iterator[Action]:
@@ -206,7 +216,7 @@ def _change_column(call: Call) -> Iterator[Action]:
     table, column = call.text(0), call.text(1)
     yield Action("type", "table", table, column, type=_type(call.text(2), call.named))
     if "null" in call.named:
-        yield Action("required" if call.named["null"] is False else "optional", "table", table, column)
+        yield _set_null(call, nullable=call.named["null"] is not False)
     if "default" in call.named:
         yield set_default(table, _column(column, "", call.named))
 
@@ -215,7 +225,13 @@ def _change_column_null(call: Call) -> Iterator[Action]:
     nullable = call.value(2)
     if not isinstance(nullable, bool):
         raise UnknownChange(f"an option of `{call.code}` is not written explicitly")
-    yield Action("optional" if nullable else "required", "table", call.text(0), call.text(1))
+    yield _set_null(call, nullable=nullable)
+
+
+def _set_null(call: Call, *, nullable: bool) -> Action:
+    if nullable:
+        return Action("optional", "table", call.text(0), call.text(1))
+    return Action("required", "table", call.text(0), call.text(1), slow=CHECKS_ROWS)
 
 
 def _change_column_default(call: Call) -> Iterator[Action]:
@@ -227,13 +243,6 @@ def _drop_table(call: Call) -> Iterator[Action]:
     lenient, cascade = call.named.get("if_exists") is True, call.named.get("force") == "cascade"
     for name in call.texts(0):
         yield Action("drop", "table", name, lenient=lenient, cascade=cascade)
-
-
-def _add_check_constraint(call: Call) -> Iterator[Action]:
-    not_null = _NOT_NULL.fullmatch(call.text(1, lower=False))
-    if not_null is not None:
-        name = call.named.get("name")
-        yield Action("required", "table", call.text(0), not_null[1].lower(), what=f"CHECK {name or ''}".lower())
 
 
 def _remove_check_constraint(call: Call) -> Iterator[Action]:
@@ -258,10 +267,11 @@ def _rename_enum_value(call: Call) -> Iterator[Action]:
 
 OPERATIONS: dict[str, Callable[[Call], Iterable[Action]]] = {
     "add_belongs_to": _add_reference,
-    "add_check_constraint": _add_check_constraint,
+    "add_check_constraint": lambda call: add_check(call.text(0), call.named.get("name"), call.text(1)),
     "add_column": lambda call: _add(call, [_column(call.text(1), call.value(2), call.named)]),
     "add_columns": _add_columns,
     "add_enum_value": lambda call: [Action("add value", "enum", call.text(0), values=(call.text(1, lower=False),))],
+    "add_index": _add_index,
     "add_reference": _add_reference,
     "add_timestamps": lambda call: _add(call, _timestamp_columns(call.named)),
     "change_column": _change_column,

@@ -12,6 +12,7 @@ if TYPE_CHECKING:
 
 _ESCAPES = {"n": "\n", "t": "\t", "r": "\r", "s": " ", "0": "\0", "e": "\x1b", "\n": ""}
 _NEVER_NIL = frozenset({"array", "float", "hash", "integer", "lambda", "string", "unary"})
+_SQL_LAMBDA = re.compile(r"""-> *\{ *(["'])(.+)\1 *\}""")
 _UNCHANGED = frozenset({"chomp", "dup", "freeze", "squish", "strip", "strip_heredoc", "to_s", "to_sym"})
 """Methods that return their text as it is, except for white space."""
 
@@ -89,11 +90,20 @@ class Literals:
         value = self.value(node)
         if value is not UNREAD or node is None:
             return value
+        if match := _SQL_LAMBDA.fullmatch(source_of(node)):
+            return match[2]
         return (
             MADE_UP
             if node.type in _NEVER_NIL or source_of(node).startswith(("Date.", "DateTime.", "Time."))
             else UNREAD
         )
+
+    def options(self, node: Node | None) -> Any:
+        """Return the entries of a hash, such as `{ algorithm: :concurrently }`, or any other value."""
+        if node is None or node.type != "hash":
+            return self.value(node)
+        pairs = [(pair.child_by_field_name("key"), pair.child_by_field_name("value")) for pair in children(node)]
+        return {str(self.value(key)): self.value(value) for key, value in pairs}
 
     def _text(self, node: Node | None, *, sql: bool) -> Any:
         if node is None:

@@ -6,13 +6,14 @@ from functools import partial
 
 from msgspec.structs import replace
 
-from auditor.analysis.migrations.actions import Action, Type
+from auditor.analysis.migrations.actions import GENERATED, Action, Type
 from auditor.analysis.migrations.contract_facts import sanitize_text
 from auditor.analysis.migrations.datatypes import fits
+from auditor.analysis.migrations.python.django_models import ModelAction
 from auditor.analysis.migrations.releases.history import Past
 from auditor.analysis.migrations.schema import ColumnState, Schema
 from auditor.analysis.migrations.sql.transactions import SCANS, list_locked_scans
-from auditor.analysis.migrations.steps import Folder, StatementAction, Step
+from auditor.analysis.migrations.steps import Folder, Step
 from auditor.model.facts.migrations import SchemaChange
 from auditor.model.gap import Gap, gap_at
 from auditor.model.ids import join_id
@@ -20,6 +21,8 @@ from auditor.model.ids import join_id
 FRIENDLY = "CONCURRENTLY"
 _UNKNOWN_DATABASE = "This migration locks a table in PostgreSQL, but its database is unknown."
 _DECLARE = "Set `database` for this folder under `sources.repository.migrations` in `auditor.yaml`."
+_UNKNOWN_INDEX = "The table or the options of this index are not written explicitly."
+_WRITE_INDEX = "Write the name of the table and the options in the call."
 _UNKNOWN_BOUNDS = "It is unknown whether a `CHECK` constraint of this table implies the bounds of the partition."
 _REPEAT_BOUNDS = "Write the same values in the constraint and in `FOR VALUES`."
 _UNKNOWN_TRANSACTION = "This statement blocks the table if the migration runs in one transaction, which is unknown."
@@ -43,43 +46,58 @@ _TIMES = frozenset({"timestamp", "timestamptz"})
 """Types with the same storage in the time zone UTC."""
 
 
-def may_lock(steps: Iterable[Step]) -> bool:
-    return any(any(action.slow for action in step.actions) or any(list_locked_scans(step)) for step in steps)
+def may_lock(folder: Folder, steps: Iterable[Step]) -> bool:
+    return _may_be_postgres(folder) and any(_has_slow_action(step) or any(list_locked_scans(step)) for step in steps)
+
+
+def _may_be_postgres(folder: Folder) -> bool:
+    return folder.dialect in {"postgres", ""}
+
+
+def _has_slow_action(step: Step) -> bool:
+    return any(action.slow or (isinstance(action, ModelAction) and action.has_indexed_field) for action in step.actions)
 
 
 def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, SchemaChange] | Gap]:
     """Return statements that lock tables which existed before the migration, or that avoid this with CONCURRENTLY.
     Statements that were released before `since`, in seconds since 1970, are omitted."""
+    if not _may_be_postgres(folder):
+        return
     released = next((state for state in reversed(past) if state.release.time < since), None)
     schema, constraints, repeats = Schema(), _Constraints(), Counter[int]()
     for step in folder.steps:
-        scans = dict(list_locked_scans(step, folder.database)) if folder.dialect in {"postgres", ""} else {}
+        scans = dict(list_locked_scans(step, folder.database))
         reported = set[str]()
-        for position, statement_action in enumerate(step.actions_for(folder.database)):
-            action, key = statement_action.action, statement_action.key
-            repeats[key] += 1
-            is_new_scan = position in scans and _identify(step, action) not in reported
-            if (
-                (action.slow or action.what == FRIENDLY or is_new_scan)
-                and not (released is not None and released.has(key, repeats[key]))
-                and _in_use(action, step, schema)
-                and (reads_rows := _reads_rows(action, schema, constraints)) is not False
-            ):
-                identity, fact = _fact(step, statement_action)
-                reported.add(identity)
-                explain = partial(gap_at, fact.at, "schema_change.holds", identity)
-                if fact.holds and step.converted and not folder.dialect:
-                    fact = replace(fact, holds=None)
-                    yield explain(_UNKNOWN_DATABASE, "migration.unknown-database", hint=_DECLARE, hint_type="source")
-                elif reads_rows is None:
-                    fact = replace(fact, holds=None)
-                    yield explain(_UNKNOWN_BOUNDS, "migration.unknown-bounds", hint=_REPEAT_BOUNDS)
-                elif scans.get(position) is False:
-                    fact = replace(fact, holds=None)
-                    yield explain(_UNKNOWN_TRANSACTION, "migration.unknown-transaction", hint=_SPLIT_MIGRATION)
-                yield identity, fact
-            constraints.apply(action)
-            schema.apply(step, statement_action)
+        for position, written in enumerate(step.actions_for(folder.database)):
+            repeats[written.key] += 1
+            is_old = released is not None and released.has(written.key, repeats[written.key])
+            for action in schema.models.preview(written.action):
+                is_new_scan = position in scans and _identify(step, action) not in reported
+                if (
+                    (action.slow or action.what == FRIENDLY or is_new_scan)
+                    and not is_old
+                    and _in_use(action, step, schema)
+                    and (reads_rows := _reads_rows(action, schema, constraints)) is not False
+                ):
+                    identity, fact = _fact(step, action, written.line)
+                    reported.add(identity)
+                    explain = partial(gap_at, fact.at, "schema_change.holds", identity)
+                    gap = None
+                    if fact.holds and not folder.is_dialect_known:
+                        gap = explain(
+                            _UNKNOWN_DATABASE, "migration.unknown-database", hint=_DECLARE, hint_type="source"
+                        )
+                    elif action.what == GENERATED:
+                        gap = explain(_UNKNOWN_INDEX, "migration.unknown-index", hint=_WRITE_INDEX)
+                    elif reads_rows is None:
+                        gap = explain(_UNKNOWN_BOUNDS, "migration.unknown-bounds", hint=_REPEAT_BOUNDS)
+                    elif scans.get(position) is False:
+                        gap = explain(_UNKNOWN_TRANSACTION, "migration.unknown-transaction", hint=_SPLIT_MIGRATION)
+                    if gap is not None:
+                        yield gap
+                    yield identity, fact if gap is None else replace(fact, holds=None)
+                constraints.apply(action)
+            schema.apply(step, written)
         schema.end()
 
 
@@ -134,7 +152,9 @@ class _Constraints:
 def _in_use(action: Action, step: Step, schema: Schema) -> bool:
     """Return whether a table existed before this migration. If no migration created it, it existed before all."""
     table = schema.tables.get(action.name)
-    return table is None or table.born is None or table.born.step is not step
+    if table is None:  # a function of the migration can stand before the call that creates its table
+        return all((other.verb, other.name) != ("create", action.name) for other in step.actions)
+    return table.born is None or table.born.step is not step
 
 
 def _reads_rows(action: Action, schema: Schema, constraints: _Constraints) -> bool | None:
@@ -186,10 +206,9 @@ def _identify(step: Step, action: Action) -> str:
     return join_id(step.identity, f"lock {sanitize_text(name)}")
 
 
-def _fact(step: Step, statement_action: StatementAction) -> tuple[str, SchemaChange]:
-    action = statement_action.action
+def _fact(step: Step, action: Action, line: int) -> tuple[str, SchemaChange]:
     return _identify(step, action), SchemaChange(
-        at=step.document.at(line=statement_action.line or step.line, column=1),
+        at=step.document.at(line=line or step.line, column=1),
         migration=step.identity,
         change="lock",
         object=sanitize_text(action.object),
