@@ -9,7 +9,7 @@ from msgspec import UNSET, Struct, UnsetType
 from msgspec.structs import replace
 
 from auditor.analysis.kubernetes.objects import Object
-from auditor.collectors.kubernetes.admission.keys import Key, read_keys
+from auditor.collectors.kubernetes.admission.keys import ALL_LABELS, PUBLIC_KEYS, Key, read_keys
 from auditor.model.facts.kubernetes import Identity, SignerGroup, TrustRoot
 from auditor.readers.text.yaml import Node
 
@@ -23,6 +23,8 @@ class TrustedAttestor(Struct, frozen=True):
     purpose: str
     form: str
     key: Key | None = None
+    key_labels: tuple[str, ...] = ALL_LABELS
+    """The kinds of PEM blocks that the controller accepts in this field."""
     key_state: str = ""
     reference: str = ""
     identities: tuple[Identity, ...] = ()
@@ -95,7 +97,7 @@ def attestor_in_kms(base: TrustedAttestor, reference: str) -> TrustedAttestor:
 def attestors_in_secret(base: TrustedAttestor, namespace: str, name: str, lookup: KeyLookup) -> list[TrustedAttestor]:
     """Return an attestor for each key in a Secret."""
     reference = f"k8s://{namespace}/{name}"
-    base = replace(base, form="secret", reference=reference)
+    base = replace(base, form="secret", reference=reference, key_labels=PUBLIC_KEYS)
     if "{{" in reference:
         state = "tenant" if "request." in reference else "variable"
         return [replace(base, key_state=state, unread="a variable selects the Secret with the key")]
@@ -107,7 +109,7 @@ def attestors_in_secret(base: TrustedAttestor, namespace: str, name: str, lookup
 
 def attestors_in_text(base: TrustedAttestor, text: str) -> list[TrustedAttestor]:
     """Return an attestor for each key in a text."""
-    keys = read_keys(text)
+    keys = read_keys(text, base.key_labels)
     return [
         replace(base, path=f".{n}" if len(keys) > 1 else "", key=key, key_state=key.state)
         for n, key in enumerate(keys, 1)

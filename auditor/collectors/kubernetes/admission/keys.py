@@ -3,6 +3,7 @@
 import base64
 import hashlib
 import re
+from collections.abc import Collection
 from typing import Literal
 
 from msgspec import Struct
@@ -11,6 +12,9 @@ from auditor.readers.der import DerValue
 
 MAX_TEXT = 64_000
 State = Literal["parsed", "placeholder", "broken"]
+PUBLIC_KEYS = ("PUBLIC KEY", "RSA PUBLIC KEY")
+"""The labels that the library of Sigstore accepts for a key. It rejects a certificate there."""
+ALL_LABELS = (*PUBLIC_KEYS, "CERTIFICATE")
 
 _BLOCK = re.compile(
     r"^-----BEGIN ([A-Z0-9 ]{1,40})-----[ \t]*\r?$(.{0,8000}?)^-----END ([A-Z0-9 ]{1,40})-----[ \t]*\r?$",
@@ -51,22 +55,22 @@ class Key(Struct, frozen=True):
     """The SubjectPublicKeyInfo in Base64, "" if the block could not be parsed."""
 
 
-def read_keys(text: str) -> list[Key]:
+def read_keys(text: str, labels: Collection[str] = ALL_LABELS) -> list[Key]:
     """Return the keys and certificates in a text. A text without any counts as one key that is a placeholder or
-    broken."""
+    broken. `labels`: the kinds of blocks that the controller accepts in this field."""
     text = text[:MAX_TEXT]
     blocks = list(_BLOCK.finditer(text))
     if not blocks or text.count(_BEGIN) != len(blocks):
         return [Key("placeholder" if _PLACEHOLDER.search(text) or not text.strip() else "broken")]
-    return [_key(match[1], match[2], match[3]) for match in blocks]
+    return [_key(*match.groups()) if match[1] in labels else Key("broken") for match in blocks]
 
 
 def _key(label: str, body: str, end: str) -> Key:
     encoded = _SPACE.sub("", body)
     try:
         der = base64.b64decode(encoded, validate=True)
-        read = {"PUBLIC KEY": public_key_info, "CERTIFICATE": _of_certificate}.get(label)
-        info = read(der) if read is not None and label == end else b""
+        read = {"PUBLIC KEY": public_key_info, "RSA PUBLIC KEY": _of_rsa_key, "CERTIFICATE": _of_certificate}[label]
+        info = read(der) if label == end else b""
     except ValueError, IndexError:
         info = b""
     if not info:
@@ -83,6 +87,15 @@ def public_key_info(der: bytes) -> bytes:
     if algorithm.children(_OID)[0].content not in _ALGORITHMS or len(key.content) < 2 or key.content[0] != 0:
         raise ValueError
     return der
+
+
+def _of_rsa_key(der: bytes) -> bytes:
+    """Return the SubjectPublicKeyInfo of a key in the format PKCS #1. Raises ValueError."""
+    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_der_public_key
+
+    (key,) = DerValue(0, der, der).children(_SEQUENCE)
+    key.children(_INTEGER, _INTEGER)  # the library also accepts other formats
+    return load_der_public_key(der).public_bytes(Encoding.DER, PublicFormat.SubjectPublicKeyInfo)
 
 
 def _of_certificate(der: bytes) -> bytes:

@@ -13,6 +13,7 @@ from auditor.collectors.kubernetes.admission.attestors import (
     attestors_in_text,
 )
 from auditor.collectors.kubernetes.admission.identities import make_identity, split_identity
+from auditor.collectors.kubernetes.admission.keys import PUBLIC_KEYS
 from auditor.collectors.kubernetes.connaisseur.configuration import Rule
 from auditor.model.facts.kubernetes import SignerGroup
 from auditor.readers.text.yaml import Node
@@ -67,6 +68,8 @@ def _root(root: Node, rule: Rule, lookup: KeyLookup) -> TrustedAttestor:
         )
     value = next((v for key in ("key", "cert") if (v := root.get(key)) is not None and v.text), root)
     base = replace(base, node=value)
+    if base.form == "key" and root.text_at("key"):
+        base = replace(base, key_labels=PUBLIC_KEYS)
     reference = value.text.strip() if value.kind == "scalar" else ""
     if reference.startswith("k8s://"):
         namespace, _, name = reference.removeprefix("k8s://").partition("/")

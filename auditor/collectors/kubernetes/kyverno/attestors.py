@@ -118,7 +118,10 @@ def _keys(node: Node, rule: Rule, lookup: KeyLookup) -> list[TrustedAttestor]:
     secret, kms, public = node.get("secret"), node.get("kms"), node.get("publicKeys")
     # upstream: kyverno/kyverno pkg/engine/internal/imageverifier.go, up to 1.19
     if public is not None and public.text:
-        return attestors_from_text(replace(base, node=public), public.text, rule.node, lookup)
+        # Kyverno treats a text with another label as the address of a key.
+        return attestors_from_text(
+            replace(base, node=public, key_labels=("PUBLIC KEY",)), public.text, rule.node, lookup
+        )
     if secret is not None and secret.kind == "map":
         name, namespace = secret.text_at("name"), secret.text_at("namespace")
         return attestors_in_secret(base, namespace, name, lookup)

@@ -8,7 +8,7 @@ from msgspec.structs import replace
 from auditor.analysis.kubernetes.values import items
 from auditor.collectors.kubernetes.admission.attestors import KeyLookup, TrustedAttestor, attestor_in_kms
 from auditor.collectors.kubernetes.admission.identities import identity, split_identity
-from auditor.collectors.kubernetes.admission.keys import read_keys
+from auditor.collectors.kubernetes.admission.keys import PUBLIC_KEYS, read_keys
 from auditor.collectors.kubernetes.sigstore.policies import Authority, ImagePolicy
 from auditor.readers.text.yaml import Node
 
@@ -69,9 +69,9 @@ def _key(base: TrustedAttestor, key: Node, lookup: KeyLookup, home: str) -> Trus
         secret = replace(base, node=name, form="secret", reference=f"k8s://{home}/{name.text}")
         if text is None:
             return replace(secret, unread=f"no manifest contains Secret `{home}/{name.text}` with exactly one key")
-        parsed_key = read_keys(text)[0]
+        parsed_key = read_keys(text, PUBLIC_KEYS)[0]
         return replace(secret, key=parsed_key, key_state=parsed_key.state)
-    parsed_key = read_keys(data.text if data is not None else "")[0]
+    parsed_key = read_keys(data.text if data is not None else "", PUBLIC_KEYS)[0]
     return replace(base, node=data if data is not None else key, key=parsed_key, key_state=parsed_key.state)
 
 

@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterator
 
 from auditor.analysis.kubernetes.values import is_set, items
-from auditor.collectors.kubernetes.admission.keys import read_keys
+from auditor.collectors.kubernetes.admission.keys import PUBLIC_KEYS, read_keys
 from auditor.readers.text.validation_rules import ValidationRule, Violations, find_violations
 from auditor.readers.text.yaml import Node
 
@@ -105,7 +105,9 @@ OF_KEY: tuple[ValidationRule[Node], ...] = (
         lambda h, _: _has_value(h) and h.text.lower() not in _HASHES,
     ),
     ValidationRule(
-        "data", "has a key that cannot be parsed", lambda d, _: _has_value(d) and read_keys(d.text)[0].state != "parsed"
+        "data",
+        "has a key that cannot be parsed",
+        lambda d, _: _has_value(d) and read_keys(d.text, PUBLIC_KEYS)[0].state != "parsed",
     ),
     ValidationRule(
         "kms", "has `{it}`, which is not a valid KMS key", lambda s, _: _has_value(s) and not _KMS.match(s.text)

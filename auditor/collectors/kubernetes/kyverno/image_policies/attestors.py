@@ -15,6 +15,7 @@ from auditor.collectors.kubernetes.admission.attestors import (
     keep_joint_groups,
 )
 from auditor.collectors.kubernetes.admission.identities import identity, split_identity
+from auditor.collectors.kubernetes.admission.keys import PUBLIC_KEYS
 from auditor.collectors.kubernetes.kyverno.attestors import attestors_from_text
 from auditor.collectors.kubernetes.kyverno.image_policies.policies import ImagePolicy
 from auditor.model.facts.kubernetes import SignerGroup, TrustRoot
@@ -134,7 +135,7 @@ def _form(base: TrustedAttestor, cosign: Node, form: str, policy: Node, lookup: 
 def _key(base: TrustedAttestor, key: Node, policy: Node, lookup: KeyLookup) -> list[TrustedAttestor]:
     data, kms, expression = key.get("data"), key.get("kms"), key.get("expression")
     if data is not None and data.text:
-        return attestors_from_text(replace(base, node=data), data.text, policy, lookup)
+        return attestors_from_text(replace(base, node=data, key_labels=PUBLIC_KEYS), data.text, policy, lookup)
     if kms is not None and kms.text:
         return [attestor_in_kms(replace(base, node=kms), kms.text)]
     if expression is not None:
