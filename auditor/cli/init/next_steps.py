@@ -37,16 +37,15 @@ def _list_steps(setup: Setup, outside: str) -> Iterator[Step]:
     is_artifact = setup.cloud == "folder"
     store = f" --store {outside}/runs" * is_artifact
     key = f"{outside}/key"
-    create_key = (
-        f"openssl genpkey -algorithm ed25519 -out {key}.pem",
-        f"openssl pkey -in {key}.pem -pubout -out {key}.pub",
-    )
     # openssl replaces a file without asking, and earlier bundles need their key.
-    has_key = Path(f"{key}.pem").exists() or Path(f"{key}.pub").exists()
+    has_public_key = Path(f"{key}.pub").exists()
+    create_key = [] if has_public_key else [f"openssl pkey -in {key}.pem -pubout -out {key}.pub"]
+    if not has_public_key and not Path(f"{key}.pem").exists():
+        create_key.insert(0, f"openssl genpkey -algorithm ed25519 -out {key}.pem")
     yield (
         "When it has finished, export and verify the evidence:",
         *[f"gh run download --name audit-runs --dir {outside}/runs"] * is_artifact,
-        *(() if has_key else create_key),
+        *create_key,
         f"auditor export{store} --framework soc2 --sign-key {key}.pem -o {outside}/evidence.zip",
         f"auditor verify {outside}/evidence.zip --key {key}.pub",
     )

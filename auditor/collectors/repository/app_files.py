@@ -1,6 +1,7 @@
 """Read the configuration files of GitHub Apps. Their content is hashed, and only `automerge` of Renovate is interpreted."""
 
 import hashlib
+import json
 import re
 from collections.abc import Iterator
 from pathlib import Path
@@ -16,6 +17,7 @@ from auditor.readers.text.files import Unreadable
 from auditor.words import sentence
 
 _AUTOMERGE = re.compile(r"""\bautomerge["']?\s*:\s*true|:automerge(?!Disabled|Branch|Pr|Require)[A-Z]""")
+_PACKAGE_KEY = re.compile(r'"renovate"\s*:\s*(?=\{)')
 _STRING_OR_COMMENT = re.compile(r"""("(?:[^"\\\n]|\\.)*+"|'(?:[^'\\\n]|\\.)*+')|//.*|/\*(?s:.*?)(?:\*/|\Z)""")
 
 
@@ -43,8 +45,20 @@ def find_automerge(
         source = context.mention(path, error.reason).source
         gaps.append(Gap("repository.renovate_merges", repository.name, reason, "file.unreadable", source=source))
         return None
-    lines = _remove_comments(decode_text(document.data).text).split("\n")
+    text = decode_text(document.data).text
+    lines = (_cut_out_settings(text) if path.name == "package.json" else _remove_comments(text)).split("\n")
     return next((document.at(line=number) for number, line in enumerate(lines, 1) if _AUTOMERGE.search(line)), UNSET)
+
+
+def _cut_out_settings(package: str) -> str:
+    """Return the object `renovate` of `package.json` in its original lines. Renovate does not run with invalid JSON."""
+    if (key := _PACKAGE_KEY.search(package)) is None:
+        return ""
+    try:
+        _, end = json.JSONDecoder().raw_decode(package, key.end())
+    except RecursionError, ValueError:
+        return ""
+    return "\n" * package.count("\n", 0, key.end()) + package[key.end() : end]
 
 
 def _remove_comments(text: str) -> str:

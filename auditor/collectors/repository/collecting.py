@@ -50,6 +50,7 @@ _NOT_DEPLOYED = re.compile(
 _RENOVATE_FILES = (
     "renovate.json", "renovate.jsonc", "renovate.json5", ".github/renovate.json", ".github/renovate.jsonc",
     ".github/renovate.json5", ".renovaterc", ".renovaterc.json", ".renovaterc.jsonc", ".renovaterc.json5",
+    "package.json",
 )  # fmt: skip
 """Renovate uses the first one that exists."""
 _NEW_FILE = "new.yaml"

@@ -50,6 +50,9 @@ mvn fmt:format checkstyle:check
 sbt scalafmtCheckAll
 terraform fmt -recursive && git diff --exit-code
 oxfmt --check
+npx nx format:check
+swift format lint --strict -r .
+black .; git add --intent-to-add .; git diff --exit-code
 black .; git add -A; git diff --cached --exit-code
 black .; git diff --exit-code src uv.lock
 eslint --fix .
@@ -134,6 +137,10 @@ mvn com.spotify.fmt:fmt-maven-plugin:format
 black .; git add -A; git diff --exit-code
 black .; git diff --exit-code package-lock.json
 sbt scalafmtAll
+npx nx format:write
+swift format -i -r .
+ruff --config ruff.toml format .
+black .; git add src; git diff --exit-code
 """
 IDLE = """\
 govulncheck -version

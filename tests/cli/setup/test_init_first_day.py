@@ -63,7 +63,8 @@ def test_the_next_steps_do_not_replace_a_signing_key(auditor, monkeypatch, tmp_p
     (tmp_path / "key.pem").touch()
     monkeypatch.chdir(clone)
     printed = auditor("init", "--offline", "--github-workflow").err
-    assert ("openssl" in printed, "--sign-key ../key.pem" in printed) == (False, True)
+    assert ("openssl genpkey" in printed, "--sign-key ../key.pem" in printed) == (False, True)
+    assert "-pubout -out ../key.pub" in printed
 
 
 def test_check_installs_the_wheel_of_the_nightly_audit(auditor):

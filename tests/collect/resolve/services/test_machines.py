@@ -257,6 +257,8 @@ UPDATE_CASES = {
     "an App approves for Renovate": ([True], AUTOMERGE, settings(apps={"renovate-approve": WRITES})),
     "Renovate does not merge": (None, {"pay/renovate.json": {"extends": [":automergeDisabled"]}}, settings(None)),
     "Renovate reads JSONC": ([True], {"pay/renovate.jsonc": '{"a": "https://b", "automerge": true}'}, settings(None)),
+    "Renovate reads package.json": ([True], {"pay/package.json": {"renovate": {"automerge": True}}}, settings(None)),
+    "another tool in package.json": (None, {"pay/package.json": {"renovate": {}, "a": {"automerge": True}}}, settings(None)),
     "Renovate ignores comments": (
         None, {"pay/renovate.json5": "{automerge: false, // was automerge: true\n/*\nautomerge: true */}"}, settings(None)
     ),

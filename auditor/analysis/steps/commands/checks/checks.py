@@ -85,9 +85,9 @@ _GRADLE_COMPILES = re.compile(
 _INSTALLERS = frozenset({"bun", "bundle", "composer", "dotnet", "npm", "pdm", "pipenv", "pnpm", "poetry", "yarn"})
 _GRADLE_LINTER = re.compile(r"(?:checkstyle|detekt|pmd|spotbugs)(?:All|Main|Test)")
 _FORMATTING_TASK = re.compile(
-    r"spotless\w*Apply|ktfmtFormat|[\w.:]*(?:fmt|formatter)[\w.:-]*:format|scalafmt(?:All|Sbt)?"
+    r"spotless\w*Apply|ktfmtFormat|[\w.:]*(?:fmt|formatter)[\w.:-]*:format|scalafmt(?:All|Sbt)?|format:write"
 )
-"""Tasks of Gradle, Maven and sbt that rewrite files, and succeed for unformatted ones."""
+"""Tasks of Gradle, Maven, Nx and sbt that rewrite files, and succeed for unformatted ones."""
 _LINTER_NAME = re.compile(r"(?!branch|commit|git|install|pr-?l|setup)[a-z][a-z-]{1,30}lint(?:er)?")
 _LINTER_TASK = re.compile(r"check|pmd|spotless|spotbugs|detekt|ktlint")
 _LINTER_PLUGIN = re.compile(
@@ -322,7 +322,7 @@ def record_format_comparison(command: Command, context: JobContext) -> None:
     words = command.words[1:]
     if command.name == "git":
         # `git diff` omits staged changes. With `-N`, `git add` stages no content.
-        if words[:1] == ["add"] and not {".", "-A", "--all", "-u"}.isdisjoint(words) and "-N" not in words:
+        if words[:1] == ["add"] and {"--dry-run", "--intent-to-add", "-N", "-n"}.isdisjoint(words):
             context.actions.current[_STAGED_FORMATTING] = str(context.actions.formatter_runs)
         if {"diff", "diff-index"}.isdisjoint(words) or {"--exit-code", "--quiet"}.isdisjoint(words):
             return
@@ -399,7 +399,9 @@ def _gradle_tasks(words: list[str]) -> list[str]:
 
 def _only_formats(command: Command) -> bool:
     """Return whether a formatter, or each linter task of a build tool, writes files instead of checking them."""
-    if command.name not in {"mvn", "mvnw", "sbt", *_GRADLE}:
+    if command.words[:2] == ["swift", "format"]:
+        return "lint" not in command.words
+    if command.name not in {"mvn", "mvnw", "nx", "sbt", *_GRADLE}:
         return exit_codes.only_formats(command)
     tasks = _gradle_tasks(command.words[1:]) if command.name in _GRADLE else command.words[1:]
     linters = [task for task in tasks if task in _GRADLE_CHECKS or "lint" in _check_kinds(command.name, [task])]

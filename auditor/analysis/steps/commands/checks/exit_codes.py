@@ -3,9 +3,10 @@ The `lists` in the catalog contain the options of each program. Long options mat
 
 from itertools import takewhile
 
+from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext, UnknownValue
 from auditor.analysis.tools.hooks.scanners.scan_exclusions import settings_file
-from auditor.analysis.tools.loading import find_program
+from auditor.analysis.tools.loading import find_options, find_program
 from auditor.readers.shell.state import Command
 
 _FOR_ALL = {
@@ -102,7 +103,8 @@ def _reason_in_settings(command: Command, context: JobContext) -> str:
 
 def _own_entries(name: str, command: Command) -> list[str] | None:
     """Return the entries for a program with its command, otherwise for the program. Return None if it is not listed."""
-    verb = next((word for word in command.words[1:] if not word.startswith(("-", "+"))), "")
+    words = options.parse(command.words[1:], find_options(command.name)).positional
+    verb = next((word for word in words if not word.startswith(("-", "+"))), "")
     lists = tool.description.lists if (tool := find_program(command.name)) is not None else {}
     text = lists.get(f"{name} of {verb}", lists.get(name))
     return None if text is None else text.split()

@@ -2,6 +2,7 @@
 programs: [ruff]
 traits: [linter]
 lists:
+  options: --color --config
   fixing_options: --fix --fix-only
   ignoring_options: --add-noqa --fix-only -e
   overriding_options: --diff --exit-non-zero-on-fix
