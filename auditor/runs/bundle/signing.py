@@ -22,6 +22,7 @@ from msgspec import Struct
 from auditor import programs
 from auditor.errors import BundleError
 from auditor.readers.oci.trust import encode_for_signing, is_signature
+from auditor.readers.text.encoding import as_utf8
 from auditor.runs.bundle import MANIFEST
 from auditor.runs.bundle.archive import InvalidBundle
 
@@ -89,6 +90,7 @@ def sign_with_key(data: bytes, name: str) -> Signer:
     from cryptography.exceptions import UnsupportedAlgorithm
     from cryptography.hazmat.primitives import serialization
 
+    data = as_utf8(data)
     passphrase = os.environ.get(PASSPHRASE, "").encode() or None
     try:
         try:
@@ -187,6 +189,7 @@ _KEYS = Keys()
 
 def public_key(data: bytes, name: str, keys: Keys = _KEYS) -> PublicKey:
     """Return a public key in PEM format. Raises BundleError."""
+    data = as_utf8(data)  # PowerShell 5 saves the output of `openssl` as UTF-16
     try:
         key = keys.load(data)
     except ValueError:

@@ -83,6 +83,13 @@ def test_unsupported_private_keys_are_rejected(data, reason):
     assert raised.value.hint
 
 
+@pytest.mark.parametrize("encoding", ["utf-16", "utf-8-sig"])
+def test_keys_can_be_saved_on_windows(encoding):
+    private, public = (pem.decode().replace("\n", "\r\n").encode(encoding) for pem in (KEY, PUBLIC))
+    assert signing.sign_with_key(private, "key").envelope(MANIFEST)
+    assert signing.public_key(public, "key") == signing.public_key(PUBLIC, "key")
+
+
 def test_command_signs(tmp_path):
     """The command can print the signature in Base64."""
     openssl = real.tool("openssl")
