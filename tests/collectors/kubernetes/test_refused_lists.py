@@ -104,9 +104,7 @@ def test_a_result_that_depends_on_the_objects_of_a_refused_list_is_unknown(trap,
     folder = auditing.lay(BASE, auditing.FIXTURES / "traps/kubernetes" / trap, tmp_path / "tree")
     before, path = auditing.audit(folder), folder / answering.NAME
     path.write_bytes(refuse(msgspec.yaml.decode(path.read_bytes()), plural))
-    # Without its ReplicaSet, a Pod has its own results.
-    after = {each for each in list_decided(auditing.audit(folder)) if "/ReplicaSet/" not in each[0][2]}
-    assert after < list_decided(before)
+    assert list_decided(auditing.audit(folder)) < list_decided(before)
 
 
 def test_a_refused_list_adds_no_mark_and_only_one_question_to_the_demo():
