@@ -75,9 +75,13 @@ def _folder_dialect(home: Home, texts: dict[str, str], scan: MigrationFiles) -> 
         return declared or dialect(["\n".join(body for body, _ in parts(text)) for text in texts.values()])
     from auditor.analysis.migrations.builders.frameworks import detect_dialect
 
-    if any(file.endswith(".rb") for file in texts):
-        declared = declared or scan.settings.rails_dialect(home.path)
-    return declared or detect_dialect(texts, scan.settings.projects.get(home.path, Project()).dialects)
+    drivers = scan.settings.projects.get(home.path, Project()).dialects
+    detected = detect_dialect(texts, drivers)
+    if any(file.endswith(BUILDER_SUFFIXES) for file in texts):
+        return declared or detected
+    of_rails = scan.settings.rails_dialect(home.path) if any(file.endswith(".rb") for file in texts) else ""
+    # Other databases ignore options such as `mysql_engine`, so these words alone prove nothing.
+    return declared or of_rails or (detected if detected in {"postgres", *drivers} else "")
 
 
 def order(folder: Folder, unread: list[str]) -> None:

@@ -85,7 +85,13 @@ def status_of(results):
         ("django", "AlterField('user', 'mail', TextField(null=True, db_index=True))", "fail"),
         ("django", "AlterField('user', 'mail', TextField())", "fail"),
         ("django", "AlterField('user', 'name', TextField(db_index=True, help_text='a'))", ""),
+        ("django", "AlterField('user', 'name', TextField(unique=True))", "fail"),
+        ("django", "AddField('user', 'team', OneToOneField('a.B', null=True, db_index=False))", "fail"),
+        ("django", "AlterField('other', 'name', TextField(help_text='a'))", "unknown"),
         ("rails", "add_index :users, :mail, algorithm: :concurrently", ""),
+        ("rails", "add_index :users, :id, algorithm: :concurrently; add_index :users, :mail", "fail"),
+        ("rails", "add_index :users, :mail, **OPTIONS", "unknown"),
+        ("rails", "add_column :users, :number, :bigserial", "fail"),
         ("rails", "add_index :users, :mail, algorithm: algorithm_for(:users)", "unknown"),
         ("rails", "create_table(:a) { |t| t.references :b }; add_index :a, :c", ""),
         ("rails", "change_table(:users) { |t| t.index :mail }", "fail"),
@@ -102,34 +108,49 @@ def test_an_operation_locks_a_table_like_its_sql(audit, framework, code, status)
     assert status_of(audit(framework, code)) == status
 
 
-@pytest.mark.parametrize(
-    ("framework", "check", "require"),
-    [
-        (
-            "alembic",
-            "op.create_check_constraint('c', 'users', 'mail IS NOT NULL', postgresql_not_valid=True)",
-            "op.alter_column('users', 'mail', nullable=False)",
-        ),
-        (
-            "django",
-            "AddConstraintNotValid('user', CheckConstraint(condition=Q(('mail__isnull', False)), name='c'))",
-            "AlterField('user', 'mail', TextField())",
-        ),
-        (
-            "rails",
-            "add_check_constraint :users, 'mail IS NOT NULL', name: 'c', validate: false",
-            "change_column_null :users, :mail, false",
-        ),
-    ],
-)
-def test_a_check_avoids_the_lock_of_a_mandatory_column(audit, framework, check, require):
-    assert not audit(framework, check, require)
+CHECKS = {
+    "alembic": (
+        "op.create_check_constraint(op.f('c'), 'users', 'mail IS NOT NULL', postgresql_not_valid=True)",
+        "op.execute('ALTER TABLE users VALIDATE CONSTRAINT c')",
+        "op.drop_constraint('c', 'users')",
+        "op.alter_column('users', 'mail', nullable=False)",
+    ),
+    "django": (
+        "AddConstraintNotValid('user', CheckConstraint(condition=Q(('mail__isnull', False)), name='c'))",
+        "ValidateConstraint('user', 'c')",
+        "RemoveConstraint('user', 'c')",
+        "AlterField('user', 'mail', TextField())",
+    ),
+    "rails": (
+        "add_check_constraint :users, 'mail IS NOT NULL', name: 'c', validate: false",
+        "validate_check_constraint :users, name: 'c'",
+        "remove_check_constraint :users, name: 'c'",
+        "change_column_null :users, :mail, false",
+    ),
+}
+
+
+@pytest.mark.parametrize("framework", CHECKS)
+def test_only_a_validated_check_avoids_the_lock_of_a_mandatory_column(audit, framework):
+    check, validate, remove, require = CHECKS[framework]
+    assert not audit(framework, check, validate, require)
+    assert status_of(audit(framework, check, require)) == "fail"
+    assert status_of(audit(framework, f"{check}{',' if framework == 'django' else ';'} {validate}")) == "fail"
+    assert status_of(audit(framework, check, validate, remove, require)) == "fail"
+
+
+@pytest.mark.parametrize("framework", FRAMEWORKS)
+def test_a_new_table_with_indexes_needs_no_history(collect, framework):
+    path, template, first = FRAMEWORKS[framework]
+    code = f"{first}{',' if framework == 'django' else ';'} {INDEX[framework]}"
+    assert collect(POSTGRES | {path.format(1): template.format(code=code, number=1, previous=None)})[1] == []
 
 
 @pytest.mark.parametrize(
     ("framework", "files", "status"),
     [
         ("alembic", {}, "unknown"),
+        ("alembic", {"requirements.txt": "SQLAlchemy[postgresql]", "dev-requirements.txt": "aiosqlite"}, "fail"),
         ("alembic", {"pyproject.toml": 'dependencies = ["PyMySQL"]'}, ""),
         ("alembic", {"pyproject.toml": 'dependencies = ["asyncpg", "aiosqlite"]'}, "fail"),
         ("django", {"requirements/base.txt": "mysqlclient==2.2\n# psycopg2\n"}, ""),

@@ -60,7 +60,10 @@ def told(code):
             "change_table :parcels, bulk: true do |t|\n      t.remove :label\n      t.index :id\n    end",
             ["drop column parcels.label", "constraint parcels"],
         ),
-        ("add_check_constraint :parcels, 'label IS NOT NULL', name: 'c'", ["required parcels.label"]),
+        (
+            "add_check_constraint :parcels, 'label IS NOT NULL', name: 'c'",
+            ["required parcels.label", "constraint parcels.label"],
+        ),
         ("create_table :crates, force: true do |t|\n      t.string :label\n    end", ["drop crates", "create crates"]),
         ("execute <<~SQL\n      DROP TABLE a; -- end\n    SQL", ["      DROP TABLE a; -- end\n"]),
         ("add_index :parcels, %i[label weight]; enable_extension 'citext'", ["constraint parcels"]),

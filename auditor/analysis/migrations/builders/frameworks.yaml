@@ -26,10 +26,10 @@ dialects:
 
 # Drivers and settings that indicate the database of a project. Laravel's default setting, SQLite, indicates nothing.
 drivers:
-  postgres: '"(?:pg|pg-promise|postgres|@mikro-orm/postgresql|@(?:vercel/|payloadcms/db-(?:vercel-)?)postgres|@neondatabase/serverless)"\s*:|"Npgsql|:postgrex\b|(?:ext-|driver:\W{1,3})pdo_pgsql|(?:DB_CONNECTION|DATABASE_URL)\W{1,5}(?:pgsql|postgres)|\b(?:asyncpg|pg8000|psycopg2?)\b|sqlalchemy\.url = postgres'
+  postgres: '"(?:pg|pg-promise|postgres|@mikro-orm/postgresql|@(?:vercel/|payloadcms/db-(?:vercel-)?)postgres|@neondatabase/serverless)"\s*:|"Npgsql|:postgrex\b|(?:ext-|driver:\W{1,3})pdo_pgsql|(?:DB_CONNECTION|DATABASE_URL)\W{1,5}(?:pgsql|postgres)|\b(?:asyncpg|pg8000|psycopg2?)\b|(?i:sqlalchemy)(?:\.url = |\[[\w, ]{0,40})postgres'
   mysql: '"(?:@mikro-orm/)?(?:mysql2?|mariadb)"\s*:|EntityFrameworkCore\.MySql|MySql\.EntityFrameworkCore|:myxql\b|(?:ext-|driver:\W{1,3})pdo_mysql|(?:DB_CONNECTION|DATABASE_URL)\W{1,5}(?:mysql|mariadb)|(?i:\b(?:aiomysql|asyncmy|mysql-connector-python|mysqlclient|pymysql)\b)|sqlalchemy\.url = mysql'
   tsql: '"(?:mssql|tedious|@mikro-orm/mssql)"\s*:|EntityFrameworkCore\.SqlServer|:tds\b|DB_CONNECTION\W{1,5}sqlsrv|\b(?:mssql-django|pymssql)\b'
-  sqlite: '"(?:sqlite3|better-sqlite3|@mikro-orm/sqlite|@payloadcms/db-sqlite)"\s*:|EntityFrameworkCore\.Sqlite|:ecto_sqlite3\b|\baiosqlite\b'
+  sqlite: '"(?:sqlite3|better-sqlite3|@mikro-orm/sqlite|@payloadcms/db-sqlite)"\s*:|EntityFrameworkCore\.Sqlite|:ecto_sqlite3\b'
 
 # The nodes of the tree-sitter grammars for each kind of expression. Comments name the parts.
 nodes:

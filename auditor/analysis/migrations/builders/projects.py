@@ -15,8 +15,8 @@ _DEPENDENCY_FILES = {
     "js": ("package.json",),
     "php": ("composer.json",),
     "py": (
-        "Pipfile", "pyproject.toml", "requirements.txt", "requirements/base.txt", "requirements/prod.txt",
-        "requirements/production.txt", "setup.cfg", "setup.py",
+        "Pipfile", "pyproject.toml", "requirements.txt", "requirements/base.txt", "requirements/common.txt",
+        "requirements/prod.txt", "requirements/production.txt", "setup.cfg", "setup.py",
     ),
 }  # fmt: skip
 """The endings of the files at the root of a project, by the suffix of its migrations."""

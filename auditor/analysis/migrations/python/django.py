@@ -4,11 +4,17 @@ import ast
 import re
 from collections.abc import Callable, Iterator
 
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from auditor.analysis.migrations.actions import Action, Column, Opaque, Type
 from auditor.analysis.migrations.datatypes import type_by_class
-from auditor.analysis.migrations.operation_locks import CHECKS_ROWS, add_check, create_index, describe_rewrite
+from auditor.analysis.migrations.operation_locks import (
+    CHECKS_ROWS,
+    add_check,
+    change_check,
+    create_index,
+    describe_rewrite,
+)
 from auditor.analysis.migrations.python.django_models import FieldColumn, ModelAction
 from auditor.analysis.migrations.python.python_rows import (
     Code,
@@ -154,8 +160,9 @@ def _field(name: str, node: ast.AST | None) -> tuple[FieldColumn, Column | None]
     column = literal(settings.get("db_column"))
     pattern = "" if isinstance(column, str) else "{}_id" if _is_link(node) else "{}"
     indexed = literal(settings["db_index"]) if "db_index" in settings else _is_link(node) or kind == "SlugField"
-    indexed = bool(indexed or literal(settings.get("unique")))
-    field_column = FieldColumn(column.lower() if isinstance(column, str) else pattern.format(name), pattern, indexed)
+    unique = kind.endswith("OneToOneField") or literal(settings.get("unique")) or literal(settings.get("primary_key"))
+    name_in_table = column.lower() if isinstance(column, str) else pattern.format(name)
+    field_column = FieldColumn(name_in_table, pattern, indexed=bool(indexed), unique=bool(unique))
     if kind == "GeneratedField":
         output_field = settings.get("output_field")
         type_ = _type(output_field) if isinstance(output_field, ast.Call) else Type()
@@ -247,18 +254,31 @@ def _define_field(call: ast.Call) -> Iterator[ModelAction]:
     )
 
 
+def _of_model(call: ast.Call, action: Action) -> ModelAction:
+    """Return an action on an index or a constraint for the model that an operation names."""
+    model = written_name(call, 0, "model_name", lower=False)
+    return ModelAction(**asdict(action) | {"name": model.lower()}, model=model)
+
+
 def _add_index(call: ast.Call) -> Iterator[ModelAction]:
-    model = written_name(call, 0, "model_name", lower=False)
-    index = create_index(model.lower(), concurrently=method_name(call) == "AddIndexConcurrently")
-    yield ModelAction(index.verb, index.kind, index.name, what=index.what, slow=index.slow, model=model)
+    yield _of_model(call, create_index("", concurrently=method_name(call) == "AddIndexConcurrently"))
 
 
-def _add_check(call: ast.Call) -> Iterator[ModelAction]:
-    """Read AddConstraintNotValid, with which a field can become mandatory without a long lock."""
-    model = written_name(call, 0, "model_name", lower=False)
-    if match := _NOT_NULL.search(ast.unparse(call)):
-        for check in add_check(model.lower(), "", f"{match[1] or match[2]} IS NOT NULL"):
-            yield ModelAction(check.verb, check.kind, check.name, check.column, what=check.what, model=model)
+def _add_constraint(call: ast.Call) -> Iterator[ModelAction]:
+    """Read a check with which a field can become mandatory without a long lock."""
+    constraint = argument(call, 1, "constraint")
+    if isinstance(constraint, ast.Call) and (match := _NOT_NULL.search(ast.unparse(constraint))):
+        name, is_valid = literal(argument(constraint, -1, "name")), method_name(call) == "AddConstraint"
+        checks = add_check("", name, f"{match[1] or match[2]} IS NOT NULL", is_valid=is_valid)
+        yield from (_of_model(call, check) for check in checks if method_name(constraint) == "CheckConstraint")
+
+
+def _validate_constraint(call: ast.Call) -> Iterator[ModelAction]:
+    yield _of_model(call, change_check("validation", "", literal(argument(call, 1, "name"))))
+
+
+def _remove_constraint(call: ast.Call) -> Iterator[ModelAction]:
+    yield _of_model(call, change_check("dropped check", "", literal(argument(call, 1, "name"))))
 
 
 def _remove_field(call: ast.Call) -> Iterator[ModelAction]:
@@ -300,7 +320,8 @@ def _change_options(call: ast.Call) -> Iterator[ModelAction]:
 
 
 _MODELS: dict[str, Callable[[ast.Call], Iterator[ModelAction]]] = {
-    "AddConstraintNotValid": _add_check,
+    "AddConstraint": _add_constraint,
+    "AddConstraintNotValid": _add_constraint,
     "AddField": _define_field,
     "AddIndex": _add_index,
     "AddIndexConcurrently": _add_index,
@@ -309,7 +330,9 @@ _MODELS: dict[str, Callable[[ast.Call], Iterator[ModelAction]]] = {
     "AlterModelTable": _rename_table,
     "CreateModel": _create,
     "DeleteModel": _delete_model,
+    "RemoveConstraint": _remove_constraint,
     "RemoveField": _remove_field,
     "RenameField": _rename_field,
     "RenameModel": _rename_model,
+    "ValidateConstraint": _validate_constraint,
 }

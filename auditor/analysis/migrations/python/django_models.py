@@ -8,16 +8,17 @@ from msgspec import Struct
 from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import Action
-from auditor.analysis.migrations.operation_locks import create_index
+from auditor.analysis.migrations.operation_locks import create_index, create_unique_index
 
 
 class FieldColumn(Struct, frozen=True):
     """The column of a field, "" if it has none. `pattern` derives the column from the name of the field, and is ""
-    if `db_column` sets it. `indexed`: Django creates an index for the field."""
+    if `db_column` sets it. `indexed`, `unique`: Django creates such an index for the field."""
 
     column: str
     pattern: str = "{}"
     indexed: bool = False
+    unique: bool = False
 
 
 class ModelAction(Action, frozen=True):
@@ -40,7 +41,7 @@ class ModelAction(Action, frozen=True):
 
     @property
     def has_indexed_field(self) -> bool:
-        return any(field.indexed for _, field in self.fields)
+        return any(field.indexed or field.unique for _, field in self.fields)
 
 
 class Model(Struct, frozen=True):
@@ -125,7 +126,10 @@ class Models(Struct):
             )
         if new_field.column and action.columns:
             yield _to_database_action(action, name=old.table, column=new_field.column)
-        if new_field.indexed and (action.verb == "add column" or not old_field.indexed):
+        before = FieldColumn("") if action.verb == "add column" else old_field
+        if new_field.unique and not before.unique:
+            yield create_unique_index(old.table)
+        elif new_field.indexed and not new_field.unique and (before.unique or not before.indexed):
             yield create_index(old.table)
 
     def _remove_field(self, old: Model, action: ModelAction) -> Iterator[Action]:

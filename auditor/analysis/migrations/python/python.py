@@ -18,7 +18,13 @@ from auditor.analysis.migrations.actions import (
     set_default,
 )
 from auditor.analysis.migrations.datatypes import type_by_class as typed
-from auditor.analysis.migrations.operation_locks import CHECKS_ROWS, add_check, create_index, describe_rewrite
+from auditor.analysis.migrations.operation_locks import (
+    CHECKS_ROWS,
+    add_check,
+    change_check,
+    create_index,
+    describe_rewrite,
+)
 from auditor.analysis.migrations.python import django
 from auditor.analysis.migrations.python.python_rows import (
     CHANGING_METHODS,
@@ -159,7 +165,8 @@ def _add(call: ast.Call, table: str) -> Iterator[Action]:
     definition = argument(call, place, "column")
     column = _column(definition)
     options = {keyword.arg: keyword.value for keyword in getattr(definition, "keywords", ())}
-    slow = describe_rewrite(_read_expression(options.get("server_default")))
+    is_counted = any(_read_expression(each) == "Identity()" for each in getattr(definition, "args", ()))
+    slow = describe_rewrite(_read_expression(options.get("server_default")), "serial" if is_counted else "")
     yield Action("add column", "table", name, column.name, columns=(column,), slow=slow)
     if literal(options.get("index")):
         yield create_index(name)
@@ -182,16 +189,27 @@ def _place_after_name(call: ast.Call, table: str) -> tuple[str, int]:
 
 def _create_index(call: ast.Call, table: str) -> Iterator[Action]:
     name, mode = _place_after_name(call, table)[0], argument(call, -1, "postgresql_concurrently")
-    is_explicit = name != MADE_UP and isinstance(mode, ast.Constant | None) and all(each.arg for each in call.keywords)
+    is_explicit = (
+        name not in {MADE_UP, "?"} and isinstance(mode, ast.Constant | None) and all(each.arg for each in call.keywords)
+    )
     yield create_index(name, concurrently=bool(literal(mode)), is_explicit=is_explicit)
 
 
 def _create_check(call: ast.Call, table: str) -> Iterator[Action]:
     name, place = _place_after_name(call, table)
-    condition = argument(call, place, "condition")
-    if name != MADE_UP:
-        text = str(literal(condition) or _read_expression(condition))
-        yield from add_check(name, literal(argument(call, 0, "constraint_name")), text)
+    condition, is_valid = argument(call, place, "condition"), not literal(argument(call, -1, "postgresql_not_valid"))
+    text = str(literal(condition) or _read_expression(condition))
+    yield from add_check(name, _read_constraint_name(call), text, is_valid=is_valid)
+
+
+def _drop_constraint(call: ast.Call, table: str) -> Iterator[Action]:
+    yield change_check("dropped check", _place_after_name(call, table)[0], _read_constraint_name(call))
+
+
+def _read_constraint_name(call: ast.Call) -> object:
+    """Return the name of a constraint, also inside `op.f(NAME)`."""
+    name = argument(call, 0, "constraint_name")
+    return literal(argument(name, 0, "name") if isinstance(name, ast.Call) and method_name(name) == "f" else name)
 
 
 def _drop(call: ast.Call, table: str) -> Iterator[Action]:
@@ -238,6 +256,7 @@ _OPERATIONS: dict[str, Callable[[ast.Call, str], Iterator[Action]]] = {
     "create_check_constraint": _create_check,
     "create_index": _create_index,
     "create_table": _create,
+    "drop_constraint": _drop_constraint,
     "drop_table": _drop_table,
     "rename_table": _rename,
 }

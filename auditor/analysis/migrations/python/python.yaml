@@ -10,7 +10,6 @@ harmless_alembic_operations:
   - create_primary_key
   - create_table_comment
   - create_unique_constraint
-  - drop_constraint
   - drop_index
   - drop_table_comment
   - f
@@ -19,7 +18,6 @@ harmless_alembic_operations:
 
 # Operations of Django that change neither columns nor rows. Add an operation for indexes, constraints or options.
 harmless_django_operations:
-  - AddConstraint
   - AlterConstraint
   - AlterIndexTogether
   - AlterModelManagers
@@ -27,11 +25,9 @@ harmless_django_operations:
   - AlterOrderWithRespectTo
   - AlterUniqueTogether
   - CreateCollation
-  - RemoveConstraint
   - RemoveIndex
   - RemoveIndexConcurrently
   - RenameIndex
-  - ValidateConstraint
 
 # SQL types of the types of SQLAlchemy that have another name.
 sqlalchemy_types:

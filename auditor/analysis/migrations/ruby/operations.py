@@ -8,7 +8,13 @@ from msgspec.structs import replace
 
 from auditor.analysis.migrations.actions import MADE_UP, Action, Column, Type, UnknownChange, set_default
 from auditor.analysis.migrations.datatypes import type_by_name
-from auditor.analysis.migrations.operation_locks import CHECKS_ROWS, add_check, create_index, describe_rewrite
+from auditor.analysis.migrations.operation_locks import (
+    CHECKS_ROWS,
+    add_check,
+    change_check,
+    create_index,
+    describe_rewrite,
+)
 from auditor.analysis.migrations.ruby.syntax import UNREAD
 from auditor.readers.text.word_lists import WordLists
 
@@ -175,7 +181,8 @@ def change_table(call: Call, table: str) -> Iterable[Action]:
 
 
 def _add(call: Call, columns: list[Column]) -> Iterator[Action]:
-    lenient, slow = call.named.get("if_not_exists") is True, describe_rewrite(call.named.get("default"))
+    lenient = call.named.get("if_not_exists") is True
+    slow = describe_rewrite(call.named.get("default"), call.value(2) if call.name == "add_column" else call.name)
     for column in columns:
         yield Action("add column", "table", call.text(0), column.name, columns=(column,), lenient=lenient, slow=slow)
     # A reference has an index by default. `add_column` ignores the option, but a table in a block does not.
@@ -190,7 +197,7 @@ def _add_index(call: Call) -> Iterator[Action]:
     yield create_index(
         table.lower() if isinstance(table, str) else MADE_UP,
         concurrently=algorithm == "concurrently",
-        is_explicit=isinstance(table, str) and algorithm is not UNREAD,
+        is_explicit=isinstance(table, str) and algorithm is not UNREAD and not call.values[2:],  # such as `**OPTIONS`
     )
 
 
@@ -245,6 +252,17 @@ def _drop_table(call: Call) -> Iterator[Action]:
         yield Action("drop", "table", name, lenient=lenient, cascade=cascade)
 
 
+def _add_check_constraint(call: Call) -> Iterator[Action]:
+    is_valid = call.named.get("validate") is not False
+    for check in add_check(call.text(0), call.named.get("name"), call.text(1), is_valid=is_valid):
+        yield Action("required", "table", check.name, check.column, what=f"CHECK {check.to}")
+        yield check
+
+
+def _validate_constraint(call: Call) -> Iterator[Action]:
+    yield change_check("validation", str(call.value(0)).lower(), call.named.get("name", call.value(1)))
+
+
 def _remove_check_constraint(call: Call) -> Iterator[Action]:
     name = call.named.get("name")
     if isinstance(name, str):
@@ -267,7 +285,7 @@ def _rename_enum_value(call: Call) -> Iterator[Action]:
 
 OPERATIONS: dict[str, Callable[[Call], Iterable[Action]]] = {
     "add_belongs_to": _add_reference,
-    "add_check_constraint": lambda call: add_check(call.text(0), call.named.get("name"), call.text(1)),
+    "add_check_constraint": _add_check_constraint,
     "add_column": lambda call: _add(call, [_column(call.text(1), call.value(2), call.named)]),
     "add_columns": _add_columns,
     "add_enum_value": lambda call: [Action("add value", "enum", call.text(0), values=(call.text(1, lower=False),))],
@@ -293,5 +311,7 @@ OPERATIONS: dict[str, Callable[[Call], Iterable[Action]]] = {
     "rename_column": lambda call: [Action("rename column", "table", call.text(0), call.text(1), call.text(2))],
     "rename_enum_value": _rename_enum_value,
     "rename_table": lambda call: [Action("rename", "table", call.text(0), to=call.text(1))],
+    "validate_check_constraint": _validate_constraint,
+    "validate_constraint": _validate_constraint,
 }
 """Operations by their names. Each raises Opaque if a name is not a literal."""

@@ -100,7 +100,7 @@ class Literals:
 
     def options(self, node: Node | None) -> Any:
         """Return the entries of a hash, such as `{ algorithm: :concurrently }`, or any other value."""
-        if node is None or node.type != "hash":
+        if node is None or node.type != "hash" or any(pair.type != "pair" for pair in children(node)):
             return self.value(node)
         pairs = [(pair.child_by_field_name("key"), pair.child_by_field_name("value")) for pair in children(node)]
         return {str(self.value(key)): self.value(value) for key, value in pairs}

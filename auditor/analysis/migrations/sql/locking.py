@@ -27,6 +27,9 @@ _UNKNOWN_BOUNDS = "It is unknown whether a `CHECK` constraint of this table impl
 _REPEAT_BOUNDS = "Write the same values in the constraint and in `FOR VALUES`."
 _UNKNOWN_TRANSACTION = "This statement blocks the table if the migration runs in one transaction, which is unknown."
 _SPLIT_MIGRATION = "Move the statement to a later migration, and deploy that migration separately."
+_UNKNOWN_FIELD = "It is unknown whether this field could be NULL before, because no migration that was read creates it."
+_ADD_MIGRATION = "Add the migration that creates the field to this folder."
+_SCRIPTS = (".py", ".rb")
 _TEXTS = frozenset({"text", "varchar"})
 _CONVERTED = _TEXTS | {
     "bigint",
@@ -55,7 +58,13 @@ def _may_be_postgres(folder: Folder) -> bool:
 
 
 def _has_slow_action(step: Step) -> bool:
-    return any(action.slow or (isinstance(action, ModelAction) and action.has_indexed_field) for action in step.actions)
+    # Outside SQL files, the indexes of a new table often are separate operations.
+    created = {action.name for action in step.actions if action.verb == "create" and step.file.endswith(_SCRIPTS)}
+    return any(
+        action.slow or (isinstance(action, ModelAction) and action.has_indexed_field)
+        for action in step.actions
+        if action.name not in created
+    )
 
 
 def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, SchemaChange] | Gap]:
@@ -89,6 +98,8 @@ def locks(folder: Folder, past: list[Past], since: int) -> Iterator[tuple[str, S
                         )
                     elif action.what == GENERATED:
                         gap = explain(_UNKNOWN_INDEX, "migration.unknown-index", hint=_WRITE_INDEX)
+                    elif reads_rows is None and action.of_model:
+                        gap = explain(_UNKNOWN_FIELD, "migration.unknown-field", hint=_ADD_MIGRATION)
                     elif reads_rows is None:
                         gap = explain(_UNKNOWN_BOUNDS, "migration.unknown-bounds", hint=_REPEAT_BOUNDS)
                     elif scans.get(position) is False:
@@ -120,7 +131,9 @@ class _Constraints:
             own.append(replace(action, to=action.to or "_".join(generated)))
             self._by_name[own[-1].to] = own
         elif action.kind == "validation":
-            own[:] = [replace(each, what="") if each.to == action.to else each for each in own]
+            own[:] = [replace(each, what="") if action.to in {"", each.to} else each for each in own]
+        elif action.kind == "dropped check":
+            own[:] = [each for each in own if each.kind != "check" or action.to not in {"", each.to}]
         elif action.kind == "dropped index":
             entries = self._by_name.get(action.to, [])
             entries[:] = [each for each in entries if (each.kind, each.to) != ("index", action.to)]
@@ -142,9 +155,12 @@ class _Constraints:
         return [each for each in own if each.kind == kind and (each.what != "NOT VALID") == is_valid]
 
     def may_contain_null(self, table: str, state: ColumnState) -> bool:
-        """Return whether a column is optional, or required only by a check that is not validated. Outside SQL
-        files, a call that is not recorded can validate the check."""
-        cause = state.required.action.what if state.required and state.required.step.file.endswith(".sql") else ""
+        """Return whether a column is optional, or required only by a check that is not validated. In a schema
+        builder, a call that is not recorded can validate the check."""
+        if any(check.column == state.column.name for check in self.find(table, "check")):
+            return False
+        required = state.required
+        cause = required.action.what if required and not required.step.converted else ""
         pending = (each for each in self.find(table, "check", is_valid=False) if state.column.name in each.reads)
         return not state.column.required or any(cause in {"CHECK ", f"CHECK {each.to}"} for each in pending)
 
@@ -168,6 +184,8 @@ def _reads_rows(action: Action, schema: Schema, constraints: _Constraints) -> bo
             entries = [*constraints.find(action.name, "index"), *constraints.find(action.name, "key")]
             return any(action.column in entry.reads for entry in entries)
         return state is not None and _needs_conversion(state.column.type, action.type)
+    if action.verb == "column" and action.of_model and state is None:  # Django repeats a whole field for any change
+        return None
     if action.verb in {"required", "column"}:
         return state is None or constraints.may_contain_null(action.name, state)
     if action.what == "ONLY":  # it has no effect on a table without partitions
@@ -203,6 +221,8 @@ def _needs_conversion(old: Type, new: Type) -> bool:
 
 def _identify(step: Step, action: Action) -> str:
     name = " ".join(filter(None, (action.object, action.to, action.kind if action.kind in SCANS else "")))
+    if action.what == FRIENDLY and not action.to:  # it must not hide another index without a name
+        name += " concurrently"
     return join_id(step.identity, f"lock {sanitize_text(name)}")
 
 

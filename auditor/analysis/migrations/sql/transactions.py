@@ -52,7 +52,7 @@ def _has_transaction(step: Step) -> bool | None:
 
 def _blocks_writes(action: Action) -> bool:
     if action.verb == "constraint":
-        return bool(action.slow) or action.kind in {"lock", "table", "trigger"}
+        return bool(action.slow) or action.what == "NOT VALID" or action.kind in {"lock", "table", "trigger"}
     return action.verb in _LOCKING_VERBS or action.kind == "constraint"
 
 
