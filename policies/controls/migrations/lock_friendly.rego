@@ -149,7 +149,8 @@ _index_fixes := {
 		"In Django, use `AddIndexConcurrently` with `atomic = False`, and set `db_index=False` for a new field.",
 	]),
 	"rb": concat(" ", [
-		"Pass `algorithm: :concurrently` to `add_index`, or `index: { algorithm: :concurrently }` to `add_reference`.",
+		"Pass `algorithm: :concurrently` to `add_index`,",
+		"or `index: { algorithm: :concurrently }` to `add_reference`.",
 		"Add `disable_ddl_transaction!` to the class.",
 	]),
 }

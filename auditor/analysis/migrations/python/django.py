@@ -257,7 +257,7 @@ def _define_field(call: ast.Call) -> Iterator[ModelAction]:
 def _of_model(call: ast.Call, action: Action) -> ModelAction:
     """Return an action on an index or a constraint for the model that an operation names."""
     model = written_name(call, 0, "model_name", lower=False)
-    return ModelAction(**asdict(action) | {"name": model.lower()}, model=model)
+    return ModelAction(**asdict(replace(action, name=model.lower())), model=model)
 
 
 def _add_index(call: ast.Call) -> Iterator[ModelAction]:
