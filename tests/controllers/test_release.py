@@ -56,8 +56,9 @@ def test_a_good_release_completes_and_its_watch_succeeds(team):
     commit = team.commit()
     assert team.release(commit)
     watch = team.find_step("rollouts status")
-    assert "CanaryPauseStep" in watch.output
-    assert watch.output.split()[-1] == "Healthy"
+    _, pause, after_pauses = watch.output.rpartition("CanaryPauseStep")
+    assert pause
+    assert "Healthy" in after_pauses.splitlines()
     assert list_analysis_results(team, read_revision(team)) == {"Successful"}
     team.wait_for_image(commit.image)
 
