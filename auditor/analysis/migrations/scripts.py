@@ -13,7 +13,7 @@ from auditor.analysis.migrations.migration_files import Home, MigrationFiles, To
 from auditor.analysis.migrations.settings import GRAMMARS, Project
 from auditor.analysis.migrations.sql.reading import dialect
 from auditor.analysis.migrations.sql.splitting import cut
-from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step
+from auditor.analysis.migrations.steps import Folder, Key, Statement, StatementAction, Step, identify_operation
 from auditor.readers.text.document import Document
 from auditor.readers.text.yaml import TextError
 
@@ -185,7 +185,7 @@ def _script(folder: Folder, file: str, document: Document, text: str, identity: 
             ]
             migration.errors += inner.errors
         else:
-            migration.statement_actions.append(StatementAction(action, line, hash(action)))
+            migration.statement_actions.append(StatementAction(action, line, identify_operation(action, version)))
     comments = enumerate(map(_COMMENT.match, text.split("\n")), 1)
     migration.comments = [(comment[1], document.at(line=line, column=1)) for line, comment in comments if comment]
     return migration

@@ -46,6 +46,11 @@ class StatementAction(Struct, frozen=True):
     """Whether the previous action belongs to the same SQL statement."""
 
 
+def identify_operation(action: Action, version: str) -> int:
+    """Return the `key` of an operation in code. All indexes of a table have the same action, so the version counts."""
+    return hash((action, version) if action.kind == "index" else action)
+
+
 class Script(Struct):
     """The operations of a migration in Python or Ruby."""
 

@@ -74,6 +74,7 @@ def status_of(results):
             "fail",
         ),
         ("alembic", "op.add_column('users', sa.Column('a', sa.DateTime, server_default=sa.text('now()')))", ""),
+        ("alembic", "op.add_column('users', sa.Column('a', sa.Text, index=is_large()))", "unknown"),
         ("alembic", "op.alter_column('users', 'mail', nullable=False)", "fail"),
         ("alembic", "op.alter_column('users', 'id', nullable=False)", ""),
         ("django", "AddIndexConcurrently('user', Index(fields=['mail'], name='i'))", ""),
@@ -160,6 +161,15 @@ def test_a_new_table_with_indexes_needs_no_history(collect, framework):
 )
 def test_the_project_determines_the_database(audit, framework, files, status):
     assert status_of(audit(framework, INDEX[framework], files=files)) == status
+
+
+def test_the_finding_names_the_new_migration_if_it_sorts_before_a_released_one(collect):
+    path, template, first = FRAMEWORKS["rails"]
+    codes = {1: first, 2: "add_index :users, :id", 3: INDEX["rails"]}
+    files = {path.format(number): template.format(code=code) for number, code in codes.items()}
+    releases = f"v1.0.0: [{path.format(1)}, {path.format(3)}]"
+    facts, _ = collect(POSTGRES | files | {"releases.yaml": releases})
+    assert [name for name in facts if "#lock" in name] == [f"o/r/{path.format(2)}#lock users"]
 
 
 def test_the_declared_database_ends_the_question(audit):

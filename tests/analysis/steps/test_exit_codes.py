@@ -50,6 +50,7 @@ mvn fmt:format checkstyle:check
 sbt scalafmtCheckAll
 terraform fmt -recursive && git diff --exit-code
 oxfmt --check
+black .; git add uv.lock; git diff --exit-code
 npx nx format:check
 swift format lint --strict -r .
 black .; git add --intent-to-add .; git diff --exit-code

@@ -14,7 +14,7 @@ from auditor.analysis.migrations.builders.shorthands import expand_shorthands
 from auditor.analysis.migrations.builders.syntax import parse_file
 from auditor.analysis.migrations.sql import reading
 from auditor.analysis.migrations.sql.splitting import cut
-from auditor.analysis.migrations.steps import COMPLEX_CODE, INVALID_CODE, StatementAction, Step
+from auditor.analysis.migrations.steps import COMPLEX_CODE, INVALID_CODE, StatementAction, Step, identify_operation
 from auditor.analysis.migrations.syntax_trees import InvalidCode
 from auditor.readers.text.document import Document
 
@@ -138,8 +138,7 @@ def _add_unknown_change(step: Step, reason: str, line: int) -> None:
 def _add_action(step: Step, action: Action, line: int, dialect: str) -> None:
     action = action if dialect in {"postgres", ""} else replace(action, slow="")
     action = reading.simplify_types(action) if dialect == "sqlite" else action
-    key = hash((action, step.version) if action.kind == "index" else action)
-    step.statement_actions.append(StatementAction(action, line, key))
+    step.statement_actions.append(StatementAction(action, line, identify_operation(action, step.version)))
 
 
 def _add_sql(step: Step, text: str, line: int, dialect: str) -> None:

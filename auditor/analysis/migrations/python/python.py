@@ -168,8 +168,10 @@ def _add(call: ast.Call, table: str) -> Iterator[Action]:
     is_counted = any(_read_expression(each) == "Identity()" for each in getattr(definition, "args", ()))
     slow = describe_rewrite(_read_expression(options.get("server_default")), "serial" if is_counted else "")
     yield Action("add column", "table", name, column.name, columns=(column,), slow=slow)
-    if literal(options.get("index")):
-        yield create_index(name)
+    index = options.get("index")
+    is_explicit = isinstance(index, ast.Constant | None)
+    if literal(index) or not is_explicit:
+        yield create_index(name, is_explicit=is_explicit)
 
 
 def _read_expression(node: ast.expr | None) -> str:

@@ -322,7 +322,8 @@ def record_format_comparison(command: Command, context: JobContext) -> None:
     words = command.words[1:]
     if command.name == "git":
         # `git diff` omits staged changes. With `-N`, `git add` stages no content.
-        if words[:1] == ["add"] and {"--dry-run", "--intent-to-add", "-N", "-n"}.isdisjoint(words):
+        is_staging = words[:1] == ["add"] and {"--dry-run", "--intent-to-add", "-N", "-n"}.isdisjoint(words)
+        if is_staging and not _names_only_lock_files(words):
             context.actions.current[_STAGED_FORMATTING] = str(context.actions.formatter_runs)
         if {"diff", "diff-index"}.isdisjoint(words) or {"--exit-code", "--quiet"}.isdisjoint(words):
             return
@@ -341,8 +342,13 @@ def _misses_formatting(words: list[str], context: JobContext) -> bool:
     """Return whether `git diff` cannot show what a formatter changed: it is staged, or only lock files are compared."""
     is_staged = context.actions.current.get(_STAGED_FORMATTING) == str(context.actions.formatter_runs)
     compares_commit = not {"--cached", "--staged", "HEAD"}.isdisjoint(words)
+    return (is_staged and not compares_commit) or _names_only_lock_files(words)
+
+
+def _names_only_lock_files(words: list[str]) -> bool:
+    """Return whether a command of Git is limited to lock files, which no formatter changes."""
     paths = [word for word in words[1:] if not word.startswith("-") and word != "HEAD"]
-    return (is_staged and not compares_commit) or (bool(paths) and all(map(_LOCK_FILE.fullmatch, paths)))
+    return bool(paths) and all(map(_LOCK_FILE.fullmatch, paths))
 
 
 def _may_read_changes(command: Command) -> bool:
