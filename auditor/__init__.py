@@ -1,3 +1,3 @@
 """Check who and what can change production systems."""
 
-__version__ = "2.0.0"
+__version__ = "3.0.0.dev0"
