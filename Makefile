@@ -4,7 +4,7 @@ export TOOLS
 export PATH := $(TOOLS):$(PATH)
 BIN := .venv/bin
 
-.PHONY: help setup check test test-short test-groups durations coverage policies docs site schemas demo cluster deliveries reports bench release dist verify-page
+.PHONY: help setup check test test-short test-groups durations coverage policies docs site sentences schemas demo cluster deliveries reports bench release dist verify-page
 
 help:      ## list the targets
 	@sed -n 's/^\([a-z-]*\):.*## /\1\t/p' Makefile
@@ -52,6 +52,9 @@ site:      ## build the documentation in dist/site; a broken link is an error
 	uv run --quiet --locked --isolated --only-group site \
 	  sphinx-build --quiet --fail-on-warning --conf-dir docs --doctree-dir dist/doctrees . dist/site
 
+sentences: ## record the sentences of the pages of bundles, after you moved, renamed or removed some
+	$(BIN)/python -m tests.releases.layouts
+
 schemas:   ## regenerate the JSON Schemas
 	$(BIN)/python -m tests.regenerate schemas
 
@@ -71,7 +74,7 @@ reports:   ## regenerate the sample reports
 bench:     ## write reports/bench.md; with SERVICES=10000, only print the figures for this many services; QUOTA=1 only counts requests
 	$(BIN)/python -m tests.benchmarks.run $(if $(SERVICES),--services $(SERVICES)) $(if $(QUOTA),--quota)
 
-release:   ## prepare the release VERSION=1.3.0: version, hashes of the policies, samples of the stored formats
+release:   ## prepare the release VERSION=1.3.0: version, hashes of the policies, layout of the pages, samples of the stored formats
 	$(BIN)/python -m tests.releases.prepare $(VERSION)
 	$(BIN)/python -m tests.regenerate docs reports
 

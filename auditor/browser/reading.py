@@ -27,7 +27,8 @@ class Reading:
     def _tables(self) -> list[Table]:
         if (contents := self._contents) is None:
             return []
-        return create_tables(deriving.assess(contents.store, contents.inputs, contents.register), contents.register)
+        assessment = deriving.assess(contents.store, contents.inputs, contents.register, contents.layout)
+        return create_tables(assessment, contents.register)
 
     def summarize(self) -> Summary:
         """Return the verdict, what is proven, and the hashes."""

@@ -13,6 +13,7 @@ from auditor.model.control import Aspect, Severity, Status
 from auditor.model.facts.services import Administrators
 from auditor.model.framework import Relationship
 from auditor.model.history import Days, Irregular, Redefined, Seen
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.model.readiness import ContainerRow, Readiness
 from auditor.model.record import Record
 from auditor.model.report import ConfirmationLine
@@ -662,22 +663,23 @@ class Assessment(Record, frozen=True, kw_only=True):
     """The company's own controls, which determine the order."""
     others: list[str] = []
     """IDs of the controls that are not relevant to this framework."""
+    assumed: list[str] = []
+    """What the last run excluded or assumed, in a layout without questions."""
+    layout: Layout = THIS_BUILD
 
     @property
     def has_assumptions(self) -> bool:
         """Return whether the last run excluded or assumed something."""
+        if "questions" in self.layout.lacks:
+            return bool(self.assumed)
         return not all(question.is_open for question in self.questions)
-
-    @property
-    def is_before_2_0(self) -> bool:
-        """Return whether a release before 2.0 wrote the bundle. `auditor verify` proves its pages only if it derives
-        the same bytes, so they keep the statements of that release."""
-        return self.signature is None
 
     @property
     def changes_outside_runs(self) -> int:
         """Return the number of changes that the pages report as missing from the tables of the controls."""
-        return 0 if self.change_totals is None or self.is_before_2_0 else self.change_totals.outside_runs
+        if self.change_totals is None or "deployed_counts" in self.layout.lacks:
+            return 0
+        return self.change_totals.outside_runs
 
 
 DEVIATING: frozenset[Status] = frozenset({"fail", "waived"})

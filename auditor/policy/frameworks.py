@@ -33,9 +33,9 @@ class _Framework(Record, frozen=True, kw_only=True):
 
 
 @cache
-def frameworks() -> dict[str, Framework]:
+def frameworks(file: Path = FILE) -> dict[str, Framework]:
     """Return all editions by their ID, such as `soc2-tsc-2017-2022`, in the order of the file."""
-    raw = msgspec.convert(load_table(FILE), dict[str, _Framework])
+    raw = msgspec.convert(load_table(file), dict[str, _Framework])
     return {key: _framework(value) for key, value in raw.items()}
 
 
@@ -102,7 +102,7 @@ def unknown_references(references: Mapping[str, Iterable[str]]) -> list[str]:
     return messages
 
 
-def cited_frameworks(references: Iterable[Mapping[str, Iterable[str]]]) -> dict[str, Framework]:
+def cited_frameworks(references: Iterable[Mapping[str, Iterable[str]]], file: Path = FILE) -> dict[str, Framework]:
     """Return the editions that controls refer to, with only those clauses. `references` are the normalized `frameworks`
     of each control."""
     clauses_by_edition: dict[str, set[str]] = {}
@@ -114,6 +114,6 @@ def cited_frameworks(references: Iterable[Mapping[str, Iterable[str]]]) -> dict[
             framework,
             clauses={name: clause for name, clause in framework.clauses.items() if name in clauses_by_edition[key]},
         )
-        for key, framework in frameworks().items()
+        for key, framework in frameworks(file).items()
         if key in clauses_by_edition
     }

@@ -23,6 +23,8 @@ class Release(Struct, frozen=True, kw_only=True, omit_defaults=True, forbid_unkn
     """The version that the release records, without the commit."""
     commit: str = ""
     """The whole commit of a release without a version of its own."""
+    format: str = "1"
+    """The format of its runs."""
     policies: dict[str, str]
     """Path of each built-in policy -> SHA-256 of its text, as a run stores it."""
 
@@ -52,9 +54,9 @@ def find(version: str) -> Release | None:
     return next(matching, None)
 
 
-def render_file(name: str, version: str, modules: Mapping[str, str]) -> bytes:
+def render_file(name: str, version: str, stored_format: str, modules: Mapping[str, str]) -> bytes:
     """Return the content of the file of a release. `modules` are its built-in policies: `library.load().modules`."""
-    release = Release(name=name, version=version, policies=hash_policies(modules))
+    release = Release(name=name, version=version, format=stored_format, policies=hash_policies(modules))
     return msgspec.json.format(msgspec.json.encode(release), indent=1) + b"\n"
 
 

@@ -20,9 +20,10 @@ from auditor.analysis.custom_proofs import describe_proof
 from auditor.analysis.questions import accepted_bypasses
 from auditor.model.control import PEOPLE_CONTROL, Aspect
 from auditor.model.facts.services import Service
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.model.record import ORGANIZATION, group_by
 from auditor.model.report import Finding, Report, Result
-from auditor.reports.common import assumptions, questions, services, view
+from auditor.reports.common import assumptions, earlier_statements, questions, services, view
 from auditor.reports.common.presentations import Presentation
 from auditor.reports.common.shared import (
     FAILED,
@@ -51,14 +52,14 @@ _TOKEN = re.compile(r"[^\w.\-]")
 _OPEN = frozenset({"unknown", "error", CONFIRMED})
 
 
-def render(report: Report, remark: str = "") -> str:
+def render(report: Report, remark: str = "", layout: Layout = THIS_BUILD) -> str:
     """Return the document. `remark` is the first of the remarks about the run."""
-    return "".join(pieces(report, remark))
+    return "".join(pieces(report, remark, layout))
 
 
-def pieces(report: Report, remark: str = "") -> Iterator[str]:
+def pieces(report: Report, remark: str = "", layout: Layout = THIS_BUILD) -> Iterator[str]:
     """Yield the document in pieces, with one list entry in each."""
-    document = _Document(report, remark)
+    document = _Document(report, remark, layout)
     yield from _encode({"assessment-results": document.build()})
     yield "\n"
 
@@ -89,8 +90,8 @@ def _encode(members: Mapping[str, Any]) -> Iterator[str]:
 class _Document:
     """Builds the assessment results from a report."""
 
-    def __init__(self, report: Report, remark: str) -> None:
-        self.report, self.remark = report, remark
+    def __init__(self, report: Report, remark: str, layout: Layout) -> None:
+        self.report, self.remark, self.layout = report, remark, layout
         self.questions = questions.group_by_result(report)
         self.cited_sources: set[str] = set()
         """IDs of the sources that observations refer to. It is complete only after all observations were written."""
@@ -199,6 +200,8 @@ class _Document:
             observation["props"] += _service_props(service)
             stated = (f"{each.state.capitalize()}: {one_line(each.text)}" for each in own)
             observation["remarks"] = sentences([*stated, questions.ALWAYS_ASSUMED])
+            if "questions" in self.layout.lacks:
+                observation["remarks"] = earlier_statements.describe_limits([service])
         evidence = [self.evidence(finding) for finding in result.findings]
         if result.page:
             evidence.append({"href": _href(result.page), "description": _line(result.about or result.subject)})
@@ -242,7 +245,11 @@ class _Document:
             if failed
             else f"{plural(len(results), 'resource')} passed"
         )
-        if control == PEOPLE_CONTROL:
+        if control == PEOPLE_CONTROL and "questions" in self.layout.lacks:
+            description += (
+                f" on the evaluated paths. {earlier_statements.describe_limits(self.report.services.values())}"
+            )
+        elif control == PEOPLE_CONTROL:
             basis = (
                 "" if failed else questions.describe_basis(*questions.count_basis(self.report, self.report.services))
             )

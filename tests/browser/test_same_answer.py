@@ -161,7 +161,8 @@ def test_runs_of_three_releases(worker):
 )
 def test_bundle_of_an_earlier_release(worker, bundle):
     states = compare(worker, bundle.read_bytes(), key=bundle.with_suffix(".pub").read_bytes())
-    assert ({states["signature"], states["judgement"]}, "wrong" in states.values()) == ({"proven"}, False)
+    assert {states["signature"], states["judgement"], states["pages"]} == {"proven"}
+    assert not {"wrong", "not checked"} & set(states.values())
 
 
 @pytest.mark.parametrize("name", MANIPULATIONS if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else SELECTED)

@@ -15,6 +15,7 @@ import pytest
 from auditor import sources
 from auditor.api import recent
 from auditor.collectors.helm import render
+from auditor.model.layout import Layout
 from auditor.policy import library
 from auditor.policy.engine import Answers, Outcome, Policies
 from auditor.policy.engine.embedded import EmbeddedEngine, EmbeddedPolicies
@@ -135,8 +136,8 @@ class CompiledTemplates(jinja2.BytecodeCache):
 def pytest_configure() -> None:
     compiled = functools.cache(lambda package: CompiledTemplates())
 
-    def environment(package: str) -> jinja2.Environment:
-        created = _environment(package)
+    def environment(package: str, *layout: Layout) -> jinja2.Environment:
+        created = _environment(package, *layout)
         created.bytecode_cache = compiled(package)
         return created
 

@@ -1,6 +1,6 @@
 """Prepare a release: `make release VERSION=1.3.0`.
 
-The command sets the version, records the hashes of the policies, and writes the samples of the stored formats. Until
+The command sets the version, records the hashes of the policies and the layout of the pages, and writes the samples of the stored formats. Until
 the release is published, you can run it again.
 """
 
@@ -11,9 +11,10 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from auditor import releases
+from auditor.model.formats import FORMAT
 from auditor.policy import library
 from tests.auditing import ROOT
-from tests.releases import samples
+from tests.releases import layouts, samples
 
 NUMBER = re.compile(r"(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)")
 """The version of a release."""
@@ -35,7 +36,11 @@ def find_missing(root: Path, version: str, policies: Mapping[str, str]) -> Itera
     if number != version and (root / _hashes_file(number)).exists():
         yield f"Version {version} precedes the release {number}. Set a later version."
     for name in sorted(versions, key=_parse):
-        paths = (_hashes_file(name), *(f"fixtures/formats/{name}/{file}" for file in samples.list_files(name)))
+        paths = (
+            _hashes_file(name),
+            f"auditor/releases/pages/{name}/layout.json",
+            *(f"fixtures/formats/{name}/{file}" for file in samples.list_files(name)),
+        )
         if missing := [path for path in paths if not (root / path).is_file()]:
             yield f"Release {name} lacks {', '.join(missing)}. Run `make release VERSION={name}`."
         if name not in _list_sections(root):
@@ -43,7 +48,7 @@ def find_missing(root: Path, version: str, policies: Mapping[str, str]) -> Itera
         if _parse(name) > _parse(number):
             yield f"Version {version} is lower than the release {name}. Set a later version."
     recorded = root / _hashes_file(version)
-    if recorded.is_file() and recorded.read_bytes() != releases.render_file(version, version, policies):
+    if recorded.is_file() and recorded.read_bytes() != releases.render_file(version, version, FORMAT, policies):
         major, minor, _ = _parse(version)
         yield (
             f"The policies differ from those of release {version}. If it is published, set `__version__` to "
@@ -66,11 +71,12 @@ def find_obstacle(root: Path, version: str) -> str:
 
 
 def prepare(root: Path, version: str, policies: Mapping[str, str]) -> None:
-    """Write the version, the hashes and the samples. The samples come last, because their runs contain the others."""
+    """Write the version, the hashes, the layout and the samples. The samples come last, because their runs contain the others."""
     module = root / "auditor/__init__.py"
     text = re.sub(r"(?m)^__version__ = .*", f'__version__ = "{version}"', module.read_text(encoding="utf-8"))
     module.write_text(text, encoding="utf-8")
-    (root / _hashes_file(version)).write_bytes(releases.render_file(version, version, policies))
+    (root / _hashes_file(version)).write_bytes(releases.render_file(version, version, FORMAT, policies))
+    layouts.record_release(version, root)
     samples.write_samples(root / "fixtures/formats" / version)
 
 

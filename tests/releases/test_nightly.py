@@ -24,10 +24,10 @@ def _sample(request, monkeypatch, tmp_path):
     shutil.unpack_archive(STORED / request.param / nightly.ARCHIVE, filter="data")
 
 
-def verify(auditor, *arguments):
-    """Return the state of each check of a bundle, which must not be invalid."""
+def verify(auditor, *arguments, code=0):
+    """Return the state of each check of a bundle, which must give this exit code."""
     outcome = auditor("verify", *arguments, "--format", "json")
-    assert outcome.code in {0, 3}, outcome.out
+    assert outcome.code == code, outcome.out
     return {check["what"]: check["state"] for check in json.loads(outcome.out)["checks"]}
 
 
@@ -66,4 +66,5 @@ def test_the_keyless_signature_and_the_timestamps_of_a_stored_bundle_are_proven(
 @pytest.mark.slow
 @pytest.mark.parametrize("bundle", ["pseudonyms.zip", "from-evidence.zip"])
 def test_the_results_of_a_stored_unsigned_bundle_are_proven(auditor, bundle):
-    assert verify(auditor, bundle)["judgement"] == "proven"
+    states = verify(auditor, bundle, code=3)
+    assert (states["signature"], states["judgement"], states["pages"]) == ("not proven", "proven", "proven")

@@ -8,7 +8,7 @@ import pytest
 from auditor import __version__
 from auditor.policy import library
 from tests.auditing import ROOT
-from tests.releases import prepare, samples
+from tests.releases import layouts, prepare, samples
 
 POLICIES = {"policies/lib/a.rego": "package lib.a\n"}
 
@@ -19,10 +19,16 @@ def write_empty_samples(folder):
         (folder / name).touch()
 
 
+def write_empty_layout(name, checkout):
+    (checkout / "auditor/releases/pages" / name).mkdir(parents=True, exist_ok=True)
+    (checkout / "auditor/releases/pages" / name / "layout.json").touch()
+
+
 @pytest.fixture
 def checkout(tmp_path, monkeypatch):
     """A checkout in which release 1.9.0 is prepared. Its samples are empty files."""
     monkeypatch.setattr(samples, "write_samples", write_empty_samples)
+    monkeypatch.setattr(layouts, "record_release", write_empty_layout)
     (tmp_path / "auditor/releases").mkdir(parents=True)
     (tmp_path / "auditor/__init__.py").write_text('"""Text."""\n\n__version__ = "1.9.0.dev0"\n')
     (tmp_path / "CHANGELOG.md").write_text("# Changelog\n\n## 1.9.0\n")
@@ -52,7 +58,7 @@ def test_a_missing_file_is_named_also_in_later_versions(checkout, version, path)
 @pytest.mark.parametrize(
     ("version", "text"),
     [
-        ("1.10.0", "Release 1.10.0 lacks auditor/releases/1.10.0.json, fixtures/formats/1.10.0/project.zip"),
+        ("1.10.0", "Release 1.10.0 lacks auditor/releases/1.10.0.json, auditor/releases/pages/1.10.0/"),
         ("1.10.0", "CHANGELOG.md lacks the section `## 1.10.0`"),
         ("1.8.0.dev0", "is lower than the release 1.9.0"),
         ("1.9.0.dev0", "precedes the release 1.9.0"),

@@ -11,7 +11,7 @@ MODULES = {"policies/lib/a.rego": "package lib.a\n"}
 
 
 def create(name, modules=MODULES):
-    return msgspec.json.decode(releases.render_file(name, name, modules), type=releases.Release)
+    return msgspec.json.decode(releases.render_file(name, name, "2", modules), type=releases.Release)
 
 
 def test_each_file_has_the_name_of_its_release():

@@ -34,13 +34,18 @@ _SYSTEMS = {"github": "GitHub", "key": "GitHub"}
 
 def headline(access: AccessList) -> str:
     """Return "my-org: 6 people and 1 App can change 3 services, as of 2026-11-24"."""
+    return f"{access.organization}: {summarize(access)}"
+
+
+def summarize(access: AccessList) -> str:
+    """Return the headline without the organization."""
     who = count_active(access)
     what, date = access.service or plural(len(access.services), "service"), f"as of {access.as_of[:10]}"
     if access.person:
-        return f"{access.organization}: access of {access.person}, {date}"
+        return f"access of {access.person}, {date}"
     if not who:
-        return f"{access.organization}: no account is known to have access to {access.service or 'production'}, {date}"
-    return f"{access.organization}: {who} can change {what}, {date}"
+        return f"no account is known to have access to {access.service or 'production'}, {date}"
+    return f"{who} can change {what}, {date}"
 
 
 def count_active(access: AccessList) -> str:

@@ -11,6 +11,7 @@ from auditor.analysis.questions.accepted_bypasses import add_exception, describe
 from auditor.model.control import PEOPLE_CONTROL, SEVERITIES, Severity, Status
 from auditor.model.report import Report
 from auditor.reports.common import assumptions, questions, services, shared, view
+from auditor.reports.common.earlier_statements import count_repositories
 from auditor.reports.common.readiness.counts import Share, find_share
 from auditor.reports.common.words import CONFIRMED, KNOWN, one_line, sentences
 from auditor.words import inflect, join_words, plural
@@ -97,18 +98,21 @@ def answer(report: Report) -> Answer:
     return replace(found, detail=sentences([questions.state_basis(*found.basis), found.detail, accepted, verdict]))
 
 
-def state_number(report: Report) -> str:
+def state_number(report: Report, *, counts_repositories: bool = False) -> str:
     """Return the headline of `answer` and what it relies on, for an assessor, without the last full stop. Empty for a
     report without services."""
     if not (rows := services.rows(report)):
         return ""
-    found = _count_people(report, rows)
+    found = _count_people(report, rows, counts_repositories=counts_repositories)
     return ". ".join(filter(None, [found.headline, questions.state_basis(*found.basis, for_assessor=True)[:-1]]))
 
 
-def _count_people(report: Report, rows: list[services.Row]) -> Answer:
+def _count_people(report: Report, rows: list[services.Row], *, counts_repositories: bool = False) -> Answer:
     required, first = services.minimum(report), rows[0]
-    where, qualify = partial(_where, report, rows), partial(_qualify, report)
+    where, qualify = (
+        partial(count_repositories if counts_repositories else _where, report, rows),
+        partial(_qualify, report),
+    )
     process = services.describe_process(rows) if first.service.process == "reviewed" else ""
     process = f", with the process {process}" if process else ""
     requirement = f"You require {required}{process}."

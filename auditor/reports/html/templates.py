@@ -3,25 +3,30 @@
 import base64
 import hashlib
 import re
-from importlib.resources import files
 
 import jinja2
 
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.reports.common.words import escape_controls
 
 
-def environment(package: str) -> jinja2.Environment:
+def environment(package: str, layout: Layout = THIS_BUILD) -> jinja2.Environment:
     """Return the templates of a package. Values are escaped, and control characters such as direction overrides are
     written as escape sequences."""
-    folder = files(package)
     return jinja2.Environment(
-        loader=jinja2.FunctionLoader(lambda name: folder.joinpath(name).read_text(encoding="utf-8")),
+        loader=jinja2.FunctionLoader(lambda name: read_file(package, name, layout)),
         autoescape=True,
+        extensions=["jinja2.ext.do"],
         trim_blocks=True,
         lstrip_blocks=True,
         undefined=jinja2.StrictUndefined,
         finalize=lambda value: escape_controls(value) if type(value) is str else value,
     )
+
+
+def read_file(package: str, name: str, layout: Layout) -> str:
+    """Return a template, style or script of a package, as it is in a layout."""
+    return layout.find_file("/".join([*package.split(".")[1:], name])).read_text(encoding="utf-8")
 
 
 def css_string(text: str) -> str:

@@ -14,6 +14,8 @@ from itertools import chain, islice, pairwise
 from typing import IO, Any, NamedTuple
 from unicodedata import east_asian_width
 
+from msgspec.structs import replace
+
 from auditor.analysis.joined_findings import list_under_other_controls
 from auditor.model.record import Record
 from auditor.model.report import Report
@@ -105,6 +107,13 @@ class Sheet(Record, frozen=True, kw_only=True):
     filters: bool = True
     frozen_columns: int = 0
     """Number of columns that stay visible when scrolling."""
+
+    def with_columns(self, positions: Sequence[int]) -> Sheet:
+        """Return the sheet with only the columns at these positions."""
+        if len(positions) == len(self.columns):
+            return self
+        rows = ([row[position] for position in positions] for row in self.rows)
+        return replace(self, columns=[self.columns[position] for position in positions], rows=rows)
 
 
 def binary(report: Report) -> bytes:

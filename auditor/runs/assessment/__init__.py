@@ -56,5 +56,8 @@ def files(
         )
         if others := [path for path in ("tables/observations.csv", "tables/upkeep.csv") if path in contents]:
             remark += f" The findings that are no deviations are in {' and '.join(others)}."
-        contents["oscal.json"] = oscal.render(baseline.mark_existing(load_report(store, last).report), remark).encode()
+        report = load_report(store, last, options.layout).report
+        if "register_deviations" in options.layout.lacks:
+            remark = ""
+        contents["oscal.json"] = oscal.render(baseline.mark_existing(report), remark, options.layout).encode()
     return contents

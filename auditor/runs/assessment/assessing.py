@@ -23,6 +23,7 @@ from auditor.model.configuration import CompanyControl, ManagementResponse
 from auditor.model.control import PEOPLE_CONTROL, Aspect, Key, family_order
 from auditor.model.framework import Framework
 from auditor.model.history import Redefined
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
 from auditor.model.renames import resolve_renames
@@ -31,14 +32,14 @@ from auditor.model.run import Run
 from auditor.policy.frameworks import frameworks
 from auditor.policy.selection import matches_any
 from auditor.readers.text.times import parse_time
-from auditor.reports.common import view
+from auditor.reports.common import earlier_statements, view
 from auditor.reports.common.shared import control_headline
 from auditor.runs import provenance
 from auditor.runs.assessment import acceptances, changes, findings, processes, questions, readiness, sampling, services
 from auditor.runs.assessment.access.deriving import add_access
 from auditor.runs.assessment.causes import StoredCauses
 from auditor.runs.assessment.deployments import DeploymentLog
-from auditor.runs.assessment.details import LoadedReport, load_details, load_report
+from auditor.runs.assessment.details import FRAMEWORKS, LoadedReport, load_details, load_report
 from auditor.runs.assessment.enforcement import Enforcement
 from auditor.runs.assessment.period import Period, PeriodCalendar, covered_periods
 from auditor.runs.assessment.population import RunResults, summarize_aspect
@@ -72,12 +73,17 @@ class Options(Struct, frozen=True, kw_only=True):
     """Version of `auditor` that the page names as its author."""
     signature: Signature | None = "none"
     """How the bundle is signed. None for a bundle of a release that does not record it."""
+    layout: Layout = THIS_BUILD
+
+    def load_framework(self) -> Framework:
+        """Return the edition as the layout has it."""
+        return frameworks(self.layout.find_file(FRAMEWORKS))[self.framework]
 
 
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     """Return the evidence from the runs of the period. Raises StoreError."""
     all_runs = store.runs()
-    strays = find_stray_runs(all_runs)
+    strays = set() if "official_runs" in options.layout.lacks else find_stray_runs(all_runs)
     unofficial = [run.number for run in runs if run.number in strays]
     runs, all_runs = ([run for run in some if run.number not in strays] for some in (runs, all_runs))
     assessment = replace(_assess_runs(store, runs, options), unofficial=unofficial)
@@ -86,7 +92,7 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     assessment = replace(assessment, processes=statements)
     if options.register is not None:
         assessment = changes.add_register(assessment, options.register, options.responses)
-    return findings.renumber(assessment)
+    return assessment if "ranked_numbers" in options.layout.lacks else findings.renumber(assessment)
 
 
 def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
@@ -96,8 +102,8 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
         return summary  # there are no runs, or only their records are left
     reader = Reader(store, renamed, options.names.controls())
     timeline = create_timeline(reader, entries)
-    last = load_report(store, timeline.runs[-1].run)
-    controls = _load_controls(store, timeline, reader, last)
+    last = load_report(store, timeline.runs[-1].run, options.layout)
+    controls = _load_controls(store, timeline, reader, last, options.layout)
     mapped = [pattern for own in options.company_controls for pattern in own.controls]
     relevant = {
         name: control
@@ -123,11 +129,13 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
     )
     evidence = {name: builder.control_evidence(name, control) for name, control in order}
     states = services.find_states(timeline, reader)
+    if "questions" in options.layout.lacks:
+        states = [replace(state, assumptions=[]) for state in states]
     if PEOPLE_CONTROL in evidence:
         evidence[PEOPLE_CONTROL] = services.add_limits(evidence[PEOPLE_CONTROL], states)
     return replace(
         summary,
-        answer=services.state_answer(last.report),
+        answer=services.state_answer(last.report, options.layout),
         services=states,
         waiver_days=acceptances.find_waiver_days(store, entries),
         readiness=readiness.find_readiness(
@@ -135,7 +143,7 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
         ),
         confirmations=questions.find_confirmations(store, timeline.runs),
         redefined=[change for change in timeline.redefined if not _concerns_only(change, timeline.controls)],
-        criteria=_criteria(frameworks()[options.framework], evidence, relevant),
+        criteria=_criteria(options.load_framework(), evidence, relevant),
         controls=evidence,
         rule_changes=list(causes.rule_changes(relevant)),
         thresholds=list(enforcement.thresholds()),
@@ -145,6 +153,7 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
         repositories=last.report.scope.production.repositories,
         production=view.production(last.report),
         questions=questions.list_unsettled(last.report),
+        assumed=earlier_statements.list_assumed(last.report) if "questions" in options.layout.lacks else [],
         other_namespaces=view.other_namespaces(last.report),
         unsupported=view.describe_unsupported(last.report),
     )
@@ -152,9 +161,10 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
 
 def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options) -> Assessment:
     """Return an assessment without controls, from the records of the runs."""
-    framework = frameworks()[options.framework]
+    framework = options.load_framework()
     runs = [entry.run for entry in entries]
     period = _find_period(options, entries)
+    calendar = _create_calendar(options, entries) if entries else None
     all_days = sorted(run.as_of[:10] for run in store.runs())
     origins = {origin.number: origin for origin in provenance.describe_all(store, runs)}
     doubtful = {number for number, origin in origins.items() if origin.warning}
@@ -171,14 +181,15 @@ def _summarize_runs(store: Store, entries: Sequence[RunEntry], options: Options)
         kept=(all_days[0], all_days[-1]) if all_days else None,
         runs=[run_reference(entry) for entry in entries],
         origins=origins,
-        late=PeriodCalendar(entries, period).days_of(doubtful) if doubtful else [],
+        late=calendar.days_of(doubtful) if calendar and doubtful else [],
         bare=[entry.run.number for entry in entries if entry.pieces is None],
         covered=covered_periods(runs),
-        unobserved=PeriodCalendar(entries, period).days_without_run() if entries else [],
+        unobserved=calendar.days_without_run() if calendar else [],
         irregular=days.run_problems(entries, parse_time(runs[-1].as_of)) if entries else [],
         renamed={**options.names.renamed, **options.names.controls()},
         pseudonyms=options.pseudonyms,
         signature=options.signature,
+        layout=options.layout,
         company_controls=list(options.company_controls),
         register_omitted=options.register_omitted,
         criteria={name: Criterion(text=clause.text) for name, clause in framework.clauses.items()},
@@ -189,6 +200,12 @@ def _find_period(options: Options, entries: Sequence[RunEntry]) -> Period:
     """Return the period that the bundle states."""
     dates = (options.register.start, options.register.end) if options.register else ()
     return Period.parse(options.period).with_runs([entry.run for entry in entries], dates)
+
+
+def _create_calendar(options: Options, entries: Sequence[RunEntry]) -> PeriodCalendar:
+    if "register_days" in options.layout.lacks:
+        return PeriodCalendar(entries, Period.parse(options.period))
+    return PeriodCalendar(entries, _find_period(options, entries))
 
 
 def _concerns_only(change: Redefined, controls: Container[str]) -> bool:
@@ -211,7 +228,7 @@ class _EvidenceBuilder:
         self.find_deployments, self.enforcement = find_deployments, enforcement
         requested = Period.parse(options.period)
         self.options, self.runs, self.run_results, self.results = options, runs, run_results, results
-        self.calendar = PeriodCalendar(runs, _find_period(options, runs))
+        self.calendar = _create_calendar(options, runs)
         self.period = requested.with_runs([entry.run for entry in runs])
         self.number = count(1)
         self.responses = [
@@ -286,7 +303,9 @@ def _evaluates_bypasses(control: AskedControl) -> bool:
     return any(field.startswith("bypass_use.") for fields in control.reads.values() for field in fields)
 
 
-def _load_controls(store: Store, timeline: Timeline, reader: Reader, last: LoadedReport) -> dict[str, AskedControl]:
+def _load_controls(
+    store: Store, timeline: Timeline, reader: Reader, last: LoadedReport, layout: Layout
+) -> dict[str, AskedControl]:
     """Return the controls with the settings of the last run that contains them."""
     controls = {reader.aliases.get(name, name): control for name, control in last.report.controls.items()}
     removed: dict[int, list[str]] = defaultdict(list)
@@ -299,7 +318,7 @@ def _load_controls(store: Store, timeline: Timeline, reader: Reader, last: Loade
         if runs:
             removed[runs[-1]].append(name)
     for number, names in removed.items():
-        report = load_report(store, timeline.runs[number].run).report
+        report = load_report(store, timeline.runs[number].run, layout).report
         old_controls = {reader.aliases.get(name, name): control for name, control in report.controls.items()}
         for name in names:
             reason = f"no run after {timeline.reference(number).as_of[:10]} evaluated it"

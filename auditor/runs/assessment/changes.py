@@ -39,9 +39,11 @@ def add_register(assessment: Assessment, register: Register, responses: Sequence
     count = sum(len(test.deviations) for control in assessment.controls.values() for test in control.tests)
     sample = [("Sample", summary.describe_sample(register))] if register.sample is not None else []
     found = [*_failed_tests(register, _reported_events(assessment)), *_contradictions(register)]
+    if "register_deviations" in assessment.layout.lacks:
+        found = []
     return replace(
         assessment,
-        register=[*summary.facts(register)[1:], *sample],
+        register=[fact for fact in (*summary.facts(register)[1:], *sample) if assessment.layout.has_label(fact[0])],
         processes=[*assessment.processes, *_describe_processes(register, assessment)],
         change_totals=_count_changes(register, assessment.covered),
         register_limits=list(_limits(register)),

@@ -284,7 +284,7 @@ OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
 }
 """Sheets that exist only if they have rows. They are the last ones."""
 OPTIONAL_PATHS = {name: f"tables/{name.lower().replace(' ', '-')}.csv" for name in OPTIONAL_SHEETS}
-POPULATION_PATH = "csv/CONTROL.csv"
+POPULATION_PATH, POPULATION_SHEET = "csv/CONTROL.csv", "CONTROL"
 FILES: dict[str, Sequence[Column]] = {
     POPULATION_PATH: (*POPULATION[:-1], _VERSION, POPULATION[-1]),
     "tables/deviations.csv": (*DEVIATIONS[:-5], _VERSION, *DEVIATIONS[-5:]),

@@ -52,7 +52,7 @@ def list_rows(assessment: Assessment) -> list[Row]:
     """Return the rows of the cover."""
     is_tested = bool(assessment.controls or assessment.register)
     cases = findings.list_cases(assessment)
-    duties = [] if assessment.is_before_2_0 else [case for case in cases if _is_about_duties(case)]
+    duties = [] if "duty_lines" in assessment.layout.lacks else [case for case in cases if _is_about_duties(case)]
     duties_row = _create_duties_row(assessment, duties)
     others = [case for case in cases if not _is_about_duties(case)] if duties else cases
     rows = [
@@ -91,7 +91,7 @@ def _describe_changes(assessment: Assessment) -> str:
     if not totals.count and not totals.is_whole:
         return "No change was found in the part that was read."
     if not totals.count:  # a deployment in the period can still contain earlier changes
-        return "No change reached production." if assessment.is_before_2_0 else "The register lists no change."
+        return "The register lists no change."
     results = {
         f"passed the tests that apply to {inflect(totals.passed, 'it', 'them')}": totals.passed,
         f"{inflect(totals.deviating, 'has', 'have')} a deviation": totals.deviating,
@@ -110,7 +110,7 @@ def _describe_changes(assessment: Assessment) -> str:
 
 def _describe_population(assessment: Assessment, totals: ChangeTotals) -> Iterator[str]:
     """Yield the number of changes in the register, and how many of them were deployed."""
-    if assessment.is_before_2_0:
+    if "deployed_counts" in assessment.layout.lacks:
         yield f"{'At least ' * (not totals.is_whole)}{plural(totals.count, 'change')} reached production"
         return
     population = f"The register lists {plural(totals.count - totals.other_commits, 'change')}"
@@ -133,8 +133,9 @@ def _describe_tests(assessment: Assessment, totals: ChangeTotals) -> Iterator[st
         number = totals.tested[test]
         if number in {0, totals.count}:
             return "Each was" if number else "None was"
-        # a number would look like another population
-        return f"{number:,} {inflect(number, 'was', 'were')}" if assessment.is_before_2_0 else "Only some were"
+        if "deployed_counts" in assessment.layout.lacks:
+            return f"{number:,} {inflect(number, 'was', 'were')}"
+        return "Only some were"  # a number would look like another population
 
     ordered = sorted(_TESTED_FOR, key=lambda test: -totals.tested[test])
     for changes, names in group_by(ordered, name_changes).items():

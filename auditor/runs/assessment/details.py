@@ -17,8 +17,9 @@ from auditor.model.control import Key
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.gap import contains_kind
 from auditor.model.ids import repository_of_branch
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.model.place import At
-from auditor.model.report import AskedControl, Report, Result, WaiverLine
+from auditor.model.report import Report, Result, WaiverLine
 from auditor.model.run import Run
 from auditor.policy import library
 from auditor.policy.frameworks import cited_frameworks, normalize
@@ -28,6 +29,8 @@ from auditor.reports.common.words import one_line
 from auditor.runs.history.reading import StoredResult
 from auditor.runs.history.timeline import Timeline
 from auditor.runs.store import Store
+
+FRAMEWORKS = "policy/frameworks.yaml"
 
 
 class Detail(Struct, frozen=True):
@@ -91,9 +94,9 @@ class LoadedReport(Struct, dict=True):
         return None
 
 
-def load_report(store: Store, run: Run) -> LoadedReport:
-    """Load the report of a run, with the current compliance mapping. Raises StoreError."""
-    return LoadedReport(store, run, with_current_mapping(store.report(run)))
+def load_report(store: Store, run: Run, layout: Layout) -> LoadedReport:
+    """Load the report of a run, with the compliance mapping of a layout. Raises StoreError."""
+    return LoadedReport(store, run, with_current_mapping(store.report(run), layout))
 
 
 type RequestedDetails = Iterable[tuple[Key, int, StoredResult]]
@@ -110,7 +113,7 @@ def load_details(
     loaded = {}
     for number, requested in sorted(by_run.items()):
         run = timeline.runs[number].run
-        run_report = last if run.number == last.run.number else load_report(store, run)
+        run_report = last if run.number == last.run.number else LoadedReport(store, run, store.report(run))
         keys = {(answer.control, answer.aspect, answer.subject): key for key, answer in requested}
         for result in run_report.report.results:
             if result.key in keys:
@@ -186,7 +189,7 @@ def _event(evidence: Evidence, subject: str) -> Event | None:
     )
 
 
-def with_current_mapping(report: Report) -> Report:
+def with_current_mapping(report: Report, layout: Layout = THIS_BUILD) -> Report:
     """Return the report with the current clauses of the built-in controls. Other controls keep their clauses.
 
     A run contains the mapping of the version that wrote it, which can lack a framework or name clauses that were corrected
@@ -194,18 +197,17 @@ def with_current_mapping(report: Report) -> Report:
 
     The result does not depend on `auditor.yaml` or on the user's policy folders, so that `auditor verify` gets it too.
     """
-    controls = {name: replace(control, frameworks=_clauses(name, control)) for name, control in report.controls.items()}
-    cited = cited_frameworks(control.frameworks for control in controls.values())
+    built_in = list_clauses() if layout.clauses is None else layout.clauses
+    controls = {}
+    for name, control in report.controls.items():
+        is_built_in = name in built_in and control.file.startswith("policies/controls/")
+        controls[name] = replace(control, frameworks=normalize(built_in[name] if is_built_in else control.frameworks))
+    cited = cited_frameworks((control.frameworks for control in controls.values()), layout.find_file(FRAMEWORKS))
     return replace(report, controls=controls, frameworks=cited)
 
 
-def _clauses(name: str, control: AskedControl) -> dict[str, list[str]]:
-    built_in = _built_in_mapping() if control.file.startswith("policies/controls/") else {}
-    return normalize(built_in.get(name, control.frameworks))
-
-
 @cache
-def _built_in_mapping() -> dict[str, dict[str, list[str]]]:
+def list_clauses() -> dict[str, dict[str, list[str]]]:
     """Return the `frameworks` of each built-in control, also by its former IDs."""
     controls = library.load().controls.values()
     return {name: control.frameworks for control in controls for name in (control.id, *control.aliases)}

@@ -178,8 +178,14 @@ def renumber(assessment: Assessment) -> Assessment:
             finding.rank,
         ),
     )
-    shared = _share_numbers(ordered)
-    cases = group_by(ordered, lambda finding: (finding.section, finding.event_id or shared[finding.entry.number]))
+    shared = {} if "same_cause" in assessment.layout.lacks else _share_numbers(ordered)
+
+    def identify_case(finding: Finding) -> tuple[Section, str | int]:
+        if finding.event_id and "event_cases" not in assessment.layout.lacks:
+            return finding.section, finding.event_id
+        return finding.section, shared.get(finding.entry.number, finding.entry.number)
+
+    cases = group_by(ordered, identify_case)
     numbers = {finding.entry.number: number for number, same in enumerate(cases.values(), 1) for finding in same}
     return replace(
         assessment,
@@ -192,16 +198,13 @@ def renumber(assessment: Assessment) -> Assessment:
 
 
 def _share_numbers(found: Sequence[Finding]) -> dict[int, int]:
-    """Return for each provisional number the one of the first finding with the same cause. Events keep their own."""
-    shared = {finding.entry.number: finding.entry.number for finding in found}
+    """Return for the provisional number of each finding about a setting the one of the first with the same cause."""
     settings = [
         (finding.controls[0], finding.aspect, finding.entry)
         for finding in found
         if isinstance(finding.entry, Deviation) and finding.entry.event is None
     ]
-    for same in same_cause.group(settings):
-        shared |= {deviation.number: same[0].number for deviation in same}
-    return shared
+    return {deviation.number: same[0].number for same in same_cause.group(settings) for deviation in same}
 
 
 def _renumber_test(test: AspectTest, numbers: Mapping[int, int]) -> AspectTest:

@@ -6,15 +6,16 @@ It begins with one screen. All other sections are folded on a screen, and open i
 from collections import Counter
 from collections.abc import Container, Mapping, Sequence
 from datetime import date
-from importlib.resources import files
 from typing import Any
 
 from markupsafe import Markup
 from msgspec import Struct
+from msgspec.structs import replace
 
 from auditor.model.assessment import AspectTest, Assessment, ControlEvidence, Criterion, Item
 from auditor.model.control import Aspect
 from auditor.model.history import IN_FORCE, State
+from auditor.model.layout import Layout
 from auditor.reports.common import readiness, services
 from auditor.reports.common.readiness import layout as readiness_layout
 from auditor.reports.common.register.wording import ORIGIN_MEANINGS
@@ -38,7 +39,7 @@ from auditor.runs.assessment.access.tables import excerpts
 from auditor.runs.assessment.answer import describe_answer
 from auditor.runs.assessment.readiness import list_lines
 from auditor.runs.assessment.services import describe_number, list_statements
-from auditor.words import plural, shorten_list
+from auditor.words import plural, shorten, shorten_list
 
 MAX_EVENTS = 25
 """Maximum number of events of a control on the page, if there is no sample. The table of the control contains all."""
@@ -83,7 +84,7 @@ class Cause(Struct, frozen=True):
 def render(assessment: Assessment) -> str:
     """Return the page. The same assessment always gives the same content."""
     sheets = ["page.css", "readiness.css"] if assessment.readiness else ["page.css"]
-    style = "".join(files(__package__).joinpath(name).read_text(encoding="utf-8") for name in sheets)
+    style = "".join(templates.read_file(__package__, name, assessment.layout) for name in sheets)
     tests = [test for control in assessment.controls.values() for test in control.tests]
     results = {name: wording.result(control) for name, control in assessment.controls.items()}
     not_tested = _group_by_reason(assessment)
@@ -99,7 +100,7 @@ def render(assessment: Assessment) -> str:
         for name in findings.list_criteria(assessment, finding):
             by_criterion.setdefault(name, []).append(finding)
     text: str = (
-        _environment()
+        _environment(assessment.layout)
         .get_template("page.html.j2")
         .render(
             assessment=assessment,
@@ -138,8 +139,8 @@ def render(assessment: Assessment) -> str:
     return text
 
 
-def _environment() -> Any:
-    environment = templates.environment(__package__)
+def _environment(layout: Layout) -> Any:
+    environment = templates.environment(__package__, layout)
     environment.globals.update(
         wording=wording,
         access_excerpts=excerpts,
@@ -177,6 +178,9 @@ def _environment() -> Any:
         names=wording.format_names,
         code=mark_code,
     )
+    # only the templates of earlier releases use these
+    environment.globals.update(replace=replace)
+    environment.filters.update(cut=shorten)
     return environment
 
 

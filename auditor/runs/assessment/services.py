@@ -14,6 +14,7 @@ from auditor.model.assessment import OPEN, ControlEvidence, ServiceState, Statem
 from auditor.model.control import PEOPLE_CONTROL
 from auditor.model.facts.services import OtherSystem, Service
 from auditor.model.history import Seen
+from auditor.model.layout import Layout
 from auditor.model.record import group_by
 from auditor.model.report import ConfirmationLine, Report
 from auditor.reports.common import answer, services
@@ -41,9 +42,11 @@ class _Basis(Struct, frozen=True):
     """Confirmations by the current name of their service."""
 
 
-def state_answer(report: Report) -> str:
+def state_answer(report: Report, layout: Layout) -> str:
     """Return the sentence with which a stored report begins. Empty if it has no services."""
-    return one_line(answer.state_number(mark_existing(report)))
+    if "last_answer" in layout.lacks:
+        return ""
+    return one_line(answer.state_number(mark_existing(report), counts_repositories="service_shares" in layout.lacks))
 
 
 def find_states(timeline: Timeline, reader: Reader) -> list[ServiceState]:

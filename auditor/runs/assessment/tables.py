@@ -12,7 +12,7 @@ example, `unobserved_rows()` yields `("2026-11-13", "2026-11-14", 2, ...)` for t
 - The *register* lists the changes to production. Its deviations (`ChangeDeviation`) are in the same table as the others.
 """
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from itertools import chain
 
 from msgspec.structs import replace
@@ -26,6 +26,7 @@ from auditor.model.assessment import (
     Item,
     UndeterminedPart,
 )
+from auditor.model.layout import Layout
 from auditor.model.record import group_by
 from auditor.reports import csv, xlsx
 from auditor.reports.common.services import RULE_CHANGES, list_administrators
@@ -91,7 +92,7 @@ def workbook(assessment: Assessment) -> bytes:
     names = sheet_names(evaluated)
     optional = optional_tables(assessment, each_resource=False)
     sheets = [
-        _sheet("Overview", overview_rows(assessment)),
+        _sheet("Overview", (row for row in overview_rows(assessment) if assessment.layout.has_label(str(row[0])))),
         _sheet("Criteria", _criteria_rows(assessment)),
         _sheet("Controls", control_rows(assessment, names)),
         _sheet("Findings", finding_rows(assessment, each_resource=False), frozen_columns=2),
@@ -106,7 +107,7 @@ def workbook(assessment: Assessment) -> bytes:
     title = f"{one_line(assessment.organization)}: evidence relevant to {assessment.title}"
     # The date comes from the evidence, so that the same assessment gives the same bytes.
     created = assessment.runs[-1].as_of if assessment.runs else f"{assessment.last or _EARLIEST_DATE}T00:00:00Z"
-    return xlsx.workbook(title, created, sheets)
+    return xlsx.workbook(title, created, _arrange_sheets(sheets, names.values(), assessment.layout))
 
 
 def csv_files(assessment: Assessment) -> dict[str, bytes]:
@@ -115,7 +116,8 @@ def csv_files(assessment: Assessment) -> dict[str, bytes]:
     files = {}
     for control_id in _list_evaluated_controls(assessment):
         population = population_rows(assessment, assessment.controls[control_id])
-        files[csv_path(control_id)] = _csv_file(columns.POPULATION_PATH, population)
+        lines = _list_lines(columns.POPULATION_PATH, population)
+        files[csv_path(control_id)] = _encode_csv(columns.POPULATION_PATH, lines, assessment.layout)
 
     summaries: dict[str, Iterable[Row]] = {
         "tables/deviations.csv": finding_rows(assessment, each_resource=True),
@@ -126,8 +128,10 @@ def csv_files(assessment: Assessment) -> dict[str, bytes]:
     for sheet_name, optional_rows in optional_tables(assessment, each_resource=True).items():
         summaries[columns.OPTIONAL_PATHS[sheet_name]] = optional_rows
     for path, rows in summaries.items():
-        files[path] = _csv_file(path, rows)
-    return files | access.csv_files(assessment)
+        files[path] = _encode_csv(path, _list_lines(path, rows), assessment.layout)
+    for path, lines in access.csv_tables(assessment):
+        files[path] = _encode_csv(path, lines, assessment.layout)
+    return {path: content for path, content in files.items() if content}
 
 
 def csv_path(control: str) -> str:
@@ -174,8 +178,8 @@ def _list_evaluated_controls(assessment: Assessment) -> list[str]:
     ]
 
 
-def _csv_file(path: str, rows: Iterable[Row]) -> bytes:
-    """Return a CSV file. Unlike a sheet, it has the version of its format in a column."""
+def _list_lines(path: str, rows: Iterable[Row]) -> list[list[str]]:
+    """Return the lines of a CSV file. Unlike a sheet, it has the version of its format in a column."""
     header = [column.name for column in columns.FILES[path]]
     version_position = header.index("Format version")
     lines = [header]
@@ -183,7 +187,23 @@ def _csv_file(path: str, rows: Iterable[Row]) -> bytes:
         line = [str(cell) for cell in row]
         line.insert(version_position, columns.TABLES_VERSION)
         lines.append(line)
-    return csv.table(lines).encode("utf-8", "replace")
+    return lines
+
+
+def _encode_csv(table: str, lines: Sequence[Sequence[str]], layout: Layout) -> bytes:
+    """Return a CSV file with the columns that a layout has. Empty if it lacks the table."""
+    positions = layout.select_columns(table, lines[0])
+    if not positions:
+        return b""
+    return csv.table([line[position] for position in positions] for line in lines).encode("utf-8", "replace")
+
+
+def _arrange_sheets(sheets: Iterable[xlsx.Sheet], populations: Container[str], layout: Layout) -> Iterator[xlsx.Sheet]:
+    """Yield the sheets that a layout has, each with the columns that it has."""
+    for sheet in sheets:
+        table = columns.POPULATION_SHEET if sheet.name in populations else sheet.name
+        if positions := layout.select_columns(table, [heading for heading, _ in sheet.columns]):
+            yield sheet.with_columns(positions)
 
 
 def _sheet(name: str, rows: Iterable[Row], frozen_columns: int = 0) -> xlsx.Sheet:
@@ -256,8 +276,9 @@ def _overview_of_period(assessment: Assessment) -> Iterator[Row]:
 
 
 def _overview_of_results(assessment: Assessment) -> Iterator[Row]:
-    for row in cover.list_rows(assessment):
-        yield f"Summary: {row.label.lower()}", row.text
+    if "cover_rows" not in assessment.layout.lacks:
+        for row in cover.list_rows(assessment):
+            yield f"Summary: {row.label.lower()}", row.text
     for statement in opening.answer(assessment):
         yield "Answer", statement
     for statement in assessment.processes:
@@ -303,6 +324,8 @@ def _overview_of_sheets(assessment: Assessment) -> Iterator[Row]:
 def _overview_of_scope_and_runs(assessment: Assessment) -> Iterator[Row]:
     for name, container_type in assessment.containers.items():
         yield f"In scope: {container_type}", name
+    for assumption in assessment.assumed:
+        yield "Excluded or assumed", assumption
     for change in assessment.redefined:
         yield "Change", wording.format_change(change)
     for rule_change in assessment.rule_changes:

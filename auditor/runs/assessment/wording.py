@@ -409,6 +409,8 @@ def _run_limits(assessment: Assessment) -> Iterator[str]:
 def _missing_runs(assessment: Assessment) -> Iterator[str]:
     """Yield sentences about the days without a run."""
     first, last = assessment.first, assessment.last
+    if "register_days" in assessment.layout.lacks:
+        first, _, last = assessment.asked.partition("..")
     if assessment.unobserved:
         count = sum(period.count for period in assessment.unobserved)
         yield f"There was no run on {plural(count, 'day')}: {shorten_list([format_days(period) for period in assessment.unobserved])}."

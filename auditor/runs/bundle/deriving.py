@@ -12,6 +12,7 @@ import msgspec
 from auditor.model.assessment import Assessment
 from auditor.model.bundle import ExportInputs
 from auditor.model.configuration import ManagementResponse
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.reports.json import encode_value
@@ -37,24 +38,25 @@ def assessment_files(
     register: Register | None,
     on_unmatched: OnUnmatched = lambda _: None,
     on_summary: OnSummary = lambda _: None,
+    layout: Layout = THIS_BUILD,
 ) -> Mapping[str, bytes]:
     """Return the files for the assessor: path -> content. Raises StoreError.
 
     `store` must contain exactly what the bundle contains, so that both commands get the same files.
     """
     runs = Period.parse(inputs.period).select_runs(store.runs())
-    return assessment.files(store, runs, _options(inputs, register), on_unmatched, on_summary)
+    return assessment.files(store, runs, _options(inputs, register, layout), on_unmatched, on_summary)
 
 
-def assess(store: Store, inputs: ExportInputs, register: Register | None) -> Assessment:
+def assess(store: Store, inputs: ExportInputs, register: Register | None, layout: Layout) -> Assessment:
     """Return the assessment that `assessment_files` renders. Raises StoreError."""
     from auditor.runs.assessment import assessing
 
     runs = Period.parse(inputs.period).select_runs(store.runs())
-    return assessing.assess(store, runs, _options(inputs, register))
+    return assessing.assess(store, runs, _options(inputs, register, layout))
 
 
-def _options(inputs: ExportInputs, register: Register | None) -> Options:
+def _options(inputs: ExportInputs, register: Register | None, layout: Layout) -> Options:
     from auditor.runs.assessment.assessing import Options
 
     return Options(
@@ -69,6 +71,7 @@ def _options(inputs: ExportInputs, register: Register | None) -> Options:
         responses=inputs.responses,
         company_controls=inputs.company_controls or (),
         signature=inputs.signature,
+        layout=layout,
     )
 
 

@@ -1,4 +1,4 @@
-"""The exit code of a report of format 1, for `earlier_runs`. Do not change these rules when those of an audit change."""
+"""The exit code of a report of an earlier release, for `earlier_runs`. Do not change these rules when those of an audit change."""
 
 from auditor.analysis import outages
 from auditor.analysis.regressions import list_unread, map_regressions
@@ -7,12 +7,16 @@ from auditor.model.report import Report, needs_unconfigured_source
 from auditor.policy.selection import matches_any
 
 
-def find_exit_code(report: Report) -> int:
-    """Return the exit code that follows from the results of an upgraded report."""
+def find_exit_code(report: Report, *, needs_start: bool) -> int:
+    """Return the exit code that follows from the results of an upgraded report.
+
+    `needs_start`: whether a run with `fail_for` tolerates nothing without a starting point, as in format 2.
+    """
+    lacks_start = needs_start and report.regressions is not None and report.regressions.start is None
     controls, severe = report.controls, SEVERITIES[SEVERITIES.index(report.fail_on) :]
     existing = {line.key for line in report.known if line.state == "known"}
     accepted = {each.key for each in report.results if each.status == "fail" and each.key in existing}
-    if report.regressions is not None:  # also without a starting point
+    if report.regressions is not None and not lacks_start:
         unsettled = {each.key for each in report.results if each.status in {"fail", "unknown"}}
         accepted |= unsettled - map_regressions(report).keys()
     results = [each for each in report.results if not needs_unconfigured_source(each, report.gaps)]
@@ -39,4 +43,5 @@ def find_exit_code(report: Report) -> int:
     evaluated = (controls[each.control] for each in results if each.status != "not_applicable")
     if not any(only_audit or not control.of_the_audit for control in evaluated):
         return 4
-    return 3 if any(not matches_any(each.control, report.allow_unknown) for each in list_unread(report)) else 0
+    is_unread = any(not matches_any(each.control, report.allow_unknown) for each in list_unread(report))
+    return 3 if is_unread or lacks_start else 0

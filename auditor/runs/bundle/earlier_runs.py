@@ -1,4 +1,4 @@
-"""Check a run of format 1 without rebuilding its report.
+"""Check a run of an earlier release without rebuilding its report.
 
 A run contains its policies, but not the Python that applied waivers and exit codes, and those rules have changed since.
 So the stored policies run on the stored evidence, and the report is compared with these new results:
@@ -6,12 +6,13 @@ So the stored policies run on the stored evidence, and the report is compared wi
 1. No result is missing, and none is better than the new one. Otherwise, the report is wrong.
 2. Controls that read marks, waivers or confirmations get them from the stored report. If today's marks give worse
    results, only the release of the run can decide.
-3. An exception needs an entry in auditor.yaml or the baseline. The entry need not list its findings. If today's other
-   rules do not accept it, the result is *unproven*, and only the release of the run can decide it.
+3. An exception needs an entry in auditor.yaml or the baseline. In format 1, the entry need not list its findings, and
+   can name any people. If today's other rules do not accept it, the result is *unproven*, and only the release of the
+   run can decide it.
 4. The settings, entries and gaps are those of the evidence, and the totals and the exit code follow from the statuses.
 
-Nothing checks the messages, the locations, the questions, or a mark that lists no failed result. As for the current
-format, the regressions are those that the report states, because they depend on other runs.
+Nothing checks the messages, the locations, the questions, or a mark that lists no failed result. As for this
+version, the regressions are those that the report states, because they depend on other runs.
 """
 
 from collections import Counter
@@ -89,18 +90,27 @@ def with_stored_facts(evidence: Evidence, stored: Mapping[str, Any]) -> Evidence
 
 
 class EarlierRun:
-    """A run of format 1, with the best results that its policies allow. Raises PolicyError, EngineError."""
+    """A run of an earlier release, with the best results that its policies allow. Raises PolicyError, EngineError."""
 
     def __init__(
-        self, evidence: Evidence, stored: Report, library: Library, loaded: LoadedPolicies, **options: Any
+        self,
+        evidence: Evidence,
+        stored: Report,
+        library: Library,
+        loaded: LoadedPolicies,
+        *,
+        stored_format: str,
+        **options: Any,
     ) -> None:
         """`stored` is the upgraded report of the run. `options` are those of `ControlRun`."""
         self._declared, self._stored, self._library = evidence.configuration, stored, library
+        self._is_format_1 = stored_format == "1"
         self._evidence = evidence = restate_entries(evidence, stored)
         self._parameters = resolve(library.controls, evidence.configuration.controls.parameters)
         _, policies = loaded.load("embedded", library, encode({"parameters": self._parameters}))
         production = controls_of_production(library.controls.values(), library.rules)
-        options["people"] = CurrentPeople()  # these releases accepted each name
+        if self._is_format_1:
+            options["people"] = CurrentPeople()
         self._run = ControlRun(
             evidence, library.controls, policies, self._parameters, in_production=production, **options
         )
@@ -117,7 +127,7 @@ class EarlierRun:
         declared = len(self._declared.waivers), len(self._declared.confirmations or ())
         if (len(stored.waivers), len(stored.confirmations)) != declared:
             return Comparison(["the report does not list the waivers and confirmations of auditor.yaml"], [])
-        new = accept_as_earlier(self._assemble(evaluation), self._library)
+        new = self._widen_entries(self._assemble(evaluation))
         statuses = {result.key: result.status for result in new.results} | self._evaluate_entries(evaluation)
         faults, unproven = list(_find_better_statuses(stored, statuses)), list(_check_itself(stored))
         for key, name, is_declared in _find_unproven_exceptions(stored, self._accept(new)):
@@ -126,8 +136,8 @@ class EarlierRun:
         if stored.regressions is not None and not self._declared.fail_for:
             faults.append("the report tolerates existing findings, but auditor.yaml had no `fail_for`")
         if self._with_new_marks is not None:
-            unproven += _compare_marks(stored, accept_as_earlier(self._with_new_marks(), self._library))
-        if (code := find_exit_code(stored)) != stored.exit_code:
+            unproven += _compare_marks(stored, self._widen_entries(self._with_new_marks()))
+        if (code := find_exit_code(stored, needs_start=not self._is_format_1)) != stored.exit_code:
             is_forged = (stored.exit_code, code) == (0, 1)
             (faults if is_forged else unproven).append(
                 f"`exit_code` is {stored.exit_code}, but the results give {code}"
@@ -135,6 +145,10 @@ class EarlierRun:
         unproven += (f"{name} differs" for name in _find_different_fields(stored, new))
         unproven += (f"{name} differs from the evidence" for name in self._find_edited_entries())
         return Comparison(faults, unproven)
+
+    def _widen_entries(self, report: Report) -> Report:
+        """Return a new evaluation in which waivers and the baseline accept what they did in the format of the run."""
+        return accept_as_earlier(report, self._library) if self._is_format_1 else report
 
     def _find_edited_entries(self) -> Iterator[str]:
         """Yield the lists of the stored report that do not repeat those of the evidence."""
@@ -192,7 +206,7 @@ class EarlierRun:
             self._declared.confirmations or [], new, FormerSubjects(evidence).spell_question, evidence, self._run.people
         )
         known = with_current_ids(evidence.known, evidence, self._library)
-        return accept_as_earlier(with_baseline(confirmations.apply(new), known), self._library)
+        return self._widen_entries(with_baseline(confirmations.apply(new), known))
 
 
 def _find_main_images(stored: Report, table: Readiness) -> dict[str, str]:

@@ -1,5 +1,5 @@
-"""Evaluate the evidence of a bundle again with its policies, to verify the reports. A report of the current format is
-rebuilt, and `earlier_runs` checks the others."""
+"""Evaluate the evidence of a bundle again with its policies, to verify the reports. A report of this version is
+rebuilt, and `earlier_runs` checks those of earlier releases."""
 
 import functools
 import random
@@ -20,7 +20,7 @@ from auditor.errors import AuditorError
 from auditor.evidence.chunks import hash_pieces
 from auditor.evidence.consistency import inconsistencies
 from auditor.model.evidence import Evidence
-from auditor.model.formats import FIRST_RELEASE, FORMAT
+from auditor.model.formats import FORMAT
 from auditor.model.report import Report
 from auditor.model.run import DeclaredProcesses, Run
 from auditor.policy import evaluation, verdict
@@ -54,7 +54,7 @@ class _Match(Struct, frozen=True):
 
     kind: Literal["identical", "reworded", "checked", "incomplete"]
     differences: list[str] = []
-    """For a run of format 1: the first things that are not proven."""
+    """For a run of an earlier release: the first things that are not proven."""
 
 
 class Reevaluation(Struct, frozen=True):
@@ -77,9 +77,9 @@ class Reevaluation(Struct, frozen=True):
     overriding_policies: list[str] = []
     """Custom policies that can change built-in controls."""
     releases: dict[int, Release] = {}
-    """Number of each run of format 1 that has the policies of a release -> this release."""
+    """Number of each run that has the policies of an earlier release -> this release."""
     differences: list[str] = []
-    """What is not proven about runs of format 1."""
+    """What is not proven about runs of earlier releases."""
 
 
 class _Evaluator:
@@ -101,7 +101,7 @@ class _Evaluator:
         options: dict[str, Any] = {"timeout": TIMEOUT, "jobs": jobs, "progress": functools.partial(progress, run)}
         evidence, report = load_documents(store, run, self._sizes)
         try:
-            if run.format == FORMAT:
+            if run.format == FORMAT and self._library.release is None:
                 new = evaluation.evaluate(evidence, self._library, loaded=self.loaded, **options)
                 match = _compare_reports(run, report, new)
             else:
@@ -113,12 +113,13 @@ class _Evaluator:
         return match, time.monotonic() - start
 
     def _check_earlier(self, run: Run, evidence: Evidence, report: Report, options: Mapping[str, Any]) -> _Match:
-        """Check a run of format 1. Raises InvalidBundle if a result is better than its policy allows."""
-        faults, unproven = EarlierRun(evidence, report, self._library, self.loaded, **options).compare()
-        if faults and _custom_policies(self._library):
+        """Check a run of an earlier release. Raises InvalidBundle if a result is better than its policy allows."""
+        earlier = functools.partial(EarlierRun, evidence, report, self._library, stored_format=run.format, **options)
+        faults, unproven = earlier(loaded=self.loaded).compare()
+        if faults and run.format == "1" and _custom_policies(self._library):
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
-                if not EarlierRun(evidence, report, self._library, unguarded, **options).compare().faults:
+                if not earlier(loaded=unguarded).compare().faults:
                     return _Match("incomplete")
         if faults:
             raise _refuse(run, faults)
@@ -174,12 +175,7 @@ def check(
                     raise InvalidBundle(
                         f"Run {run.number}: its policies fail, after {failure_time:,.0f} seconds in total."
                     )
-        # A run of a later release gains nothing by stating format 1.
-        if (
-            library.release
-            and parse_version(library.release.version) < parse_version(FIRST_RELEASE)
-            and same_policies[0].format != FORMAT
-        ):
+        if library.release:
             releases |= dict.fromkeys((run.number for run in same_policies), library.release)
     return Reevaluation(
         sorted(selected),
@@ -250,6 +246,8 @@ def _load_library(store: Store, run: Run) -> Library:
         )
     release = library.release
     if release and release.version == version and (changed or version != __version__):
+        if run.format < release.format:  # or it would get the more lenient rules of an earlier format
+            raise InvalidBundle(f"Run {run.number}: its record states a format that its release does not write.")
         return replace(library, ours=frozenset(release.policies))
     return replace(library, ours=frozenset(() if changed else _builtin_library().modules), release=None)
 

@@ -12,24 +12,24 @@ from auditor.evidence.upgrade.runs import mark_standard_changes
 from auditor.model.assessment import Sample
 from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
 from auditor.model.formats import FORMAT
+from auditor.model.layout import THIS_BUILD, Feature, Layout
 from auditor.model.readings import Reading, StoredReading
-from auditor.model.register import Register, RegisterSettings, Row
+from auditor.model.register import Register, RegisterSettings
 from auditor.model.run import Run
 from auditor.reports.common import register as formats
-from auditor.reports.common.register import summary
+from auditor.reports.common.register import html, summary, xlsx
 from auditor.reports.json import encode_value
 from auditor.runs.assessment.period import Period
 from auditor.runs.bundle import STORE
 from auditor.runs.bundle.archive import MAX_FILE, BundleArchive, InvalidBundle
-from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents, has_earlier_rules
+from auditor.runs.bundle.layouts import Writer
+from auditor.runs.bundle.reevaluate import MALFORMED, SHOWN, check_contents
 from auditor.runs.register import build_register, intervals, load_readings
 from auditor.runs.register.building import find_dates
-from auditor.runs.register.earlier_rules import Step, list_lacking
 from auditor.runs.register.excerpt import select_period
 from auditor.runs.register.storing import encode_copies, list_names, load_records, reading_path
 from auditor.runs.store import Store, references
 from auditor.runs.store.contents import REGISTER, content_path
-from auditor.version import parse_version
 from auditor.words import plural, shorten_lines
 
 WHAT = "register"
@@ -79,18 +79,28 @@ def read_dates(archive: BundleArchive) -> tuple[str, ...]:
     return (inputs.start, inputs.end) if inputs else ()
 
 
-def render(register: Register) -> dict[str, bytes]:
+def render(register: Register, layout: Layout = THIS_BUILD) -> dict[str, bytes]:
     """Return the files of a register: path in the bundle -> content."""
-    return {path: formats.render(register, name) for name, path in PATHS.items()}
+    return {
+        PATHS["html"]: html.render(register, layout),
+        PATHS["xlsx"]: xlsx.render(register, layout),
+        PATHS["json"]: formats.render(register, "json"),
+    }
+
+
+def _read_packed(archive: BundleArchive, manifest: Manifest) -> Register:
+    """Return the register that a bundle states, in the current format. Raises the errors in `MALFORMED`."""
+    stored = msgspec.json.decode(archive.content(PATHS["json"]))
+    if manifest.format != FORMAT:
+        mark_standard_changes(stored)
+    return msgspec.convert(stored, Register)
 
 
 def _derive(
     readings: Sequence[Reading],
     inputs: RegisterInputs,
     organization: str,
-    lacks: Collection[Step] = (),
-    *,
-    with_agents: bool = True,
+    lacks: Collection[Feature] = (),
 ) -> Register:
     return build_register(
         readings,
@@ -99,7 +109,6 @@ def _derive(
         start=inputs.start,
         end=inputs.end,
         sample=inputs.sample,
-        with_agents=with_agents,
         lacks=lacks,
     )
 
@@ -118,14 +127,14 @@ def is_packed(archive: BundleArchive) -> bool:
 
 
 def check(
-    archive: BundleArchive, manifest: Manifest, export: ExportInputs, sizes: Mapping[str, int]
+    archive: BundleArchive, manifest: Manifest, export: ExportInputs, writer: Writer, sizes: Mapping[str, int]
 ) -> tuple[Check, Register | None]:
     """Check the chain of the readings, and derive the register from them again. Return the check and the derived
     register, which is None for a later version. Raises InvalidBundle.
 
     `sizes` contains the uncompressed size of each content.
     """
-    if parse_version(manifest.tool.get("version", "")) > parse_version(__version__):
+    if writer.is_later:
         return Check(
             what=WHAT,
             state="not checked",
@@ -137,17 +146,13 @@ def check(
     try:
         readings = _load_readings(archive, manifest, sizes)
         inputs = msgspec.json.decode(archive.content(INPUTS), type=RegisterInputs)
-        stored = msgspec.json.decode(archive.content(PATHS["json"]))
-        if manifest.format != FORMAT:
-            mark_standard_changes(stored)
-        packed = msgspec.convert(stored, Register)
-        is_earlier = has_earlier_rules(manifest.tool, inputs.build)
+        packed = _read_packed(archive, manifest)
         requested = Period.parse(export.period)
         period = _complete_period(requested, Store(archive).runs(), readings)
-        lacks = list_lacking(manifest.tool.get("version", ""))
+        lacks = writer.layout.lacks
         derived = current = _derive(readings, inputs, manifest.organization, lacks)
-        if is_earlier:
-            derived = _derive(readings, inputs, manifest.organization, lacks, with_agents=False)
+        if "agents" in lacks:
+            current = _derive(readings, inputs, manifest.organization, lacks - {"agents"})
     except StoreError as error:
         raise InvalidBundle(str(error)) from None
     except (*MALFORMED, AttributeError, re.error, OverflowError) as error:
@@ -156,10 +161,16 @@ def check(
     has_period = Period(inputs.start, inputs.end) in {period, requested}
     if not has_period or (inputs.sample, inputs.build) != (export.sample, export.build or inputs.build):
         raise InvalidBundle(f"The period, sample or build in {INPUTS} is not that of the bundle.")
-    identical = formats.render(derived, "json") == formats.render(packed, "json")
-    comparable = derived if packed.marked is not None else replace(derived, marked=None)
-    if not identical and (inputs.build == package_data.build_hash() or _results(comparable) != _results(packed)):
-        raise InvalidBundle(f"{PATHS['json']} does not match the readings.", _differences(derived, packed))
+    if "marked_changes" in lacks:
+        derived = replace(derived, marked=None)
+    if difference := writer.words.find_difference(formats.render(packed, "json"), formats.render(derived, "json")):
+        details = [*_differences(derived, packed), difference]
+        if writer.is_known:
+            raise InvalidBundle(f"{PATHS['json']} does not match the readings.", details)
+        said = f"{PATHS['json']} differs from what this build derives. The bundle states that {writer.name} wrote it."
+        return Check(
+            what=WHAT, state="not checked", said=said, details=details, hint="Verify the bundle with that program."
+        ), derived
     said = (
         f"The register with {plural(len(packed.rows), 'change')} was derived again from "
         f"{plural(len(readings), 'reading')}. No reading is missing between the first and the last."
@@ -174,8 +185,6 @@ def check(
     ]
     if packed.marked is None:
         details.append("The register in the bundle does not mark bypasses and emergency changes.")
-    if not identical:
-        details.append("Another build of `auditor` wrote the register. Its texts differ, but not its results.")
     return Check.proven(WHAT, said, details=details), derived
 
 
@@ -201,21 +210,6 @@ def _load_readings(archive: BundleArchive, manifest: Manifest, sizes: Mapping[st
         raise InvalidBundle(f"The readings are larger than {MAX_FILE >> 20} MiB.")
     check_contents(archive.names(REGISTER), set(_object_paths(store, records)), "reading")
     return load_readings(store)
-
-
-def _results(register: Register) -> object:
-    """Return a register without its sentences, which another build can word differently."""
-    completeness = [replace(branch, unread=[""] * len(branch.unread)) for branch in register.completeness]
-    contradictions = [replace(entry, message="") for entry in register.contradictions]
-    rows = [_row_results(row) for row in register.rows]
-    marks = [(mark.row, bool(mark.bypass), bool(mark.emergency), mark.review) for mark in register.marked or ()]
-    rest = replace(register, rows=rows, completeness=completeness, contradictions=contradictions, sources=[], marked=[])
-    return rest, marks
-
-
-def _row_results(row: Row) -> Row:
-    tests = {name: replace(result, detail="", waiver="") for name, result in row.tests.items()}
-    return replace(row, tests=tests, rule=row.rule and "known", unknown=dict.fromkeys(row.unknown, ""))
 
 
 def _differences(derived: Register, packed: Register) -> list[str]:

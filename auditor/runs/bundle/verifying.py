@@ -7,6 +7,7 @@ evaluation, messages, API responses, register of changes, and pages. After a fai
 
 import hashlib
 from collections.abc import Callable, Generator, Iterator, Mapping
+from functools import cached_property
 from pathlib import Path
 from typing import BinaryIO
 
@@ -18,6 +19,7 @@ from auditor.errors import BundleError, EvidenceError, StoreError
 from auditor.evidence.chunks import hash_pieces
 from auditor.evidence.upgrade import read_format
 from auditor.model.bundle import Check, ExportInputs, Manifest, Verification
+from auditor.model.layout import Layout
 from auditor.model.register import Register
 from auditor.model.run import Run
 from auditor.releases import Release
@@ -34,6 +36,7 @@ from auditor.runs.bundle import (
     earlier_releases,
     example_key,
     keyless,
+    layouts,
     pages,
     provenance,
     reevaluate,
@@ -107,6 +110,7 @@ class BundleContents(Struct, frozen=True):
     store: Store
     inputs: ExportInputs
     register: Register | None
+    layout: Layout
 
 
 class VerifiedBundle(Struct, frozen=True):
@@ -225,9 +229,15 @@ class _BundleChecks:
         self.derived: Mapping[str, bytes] = {}
         """Pages as this build derives them."""
 
+    @cached_property
+    def _writer(self) -> layouts.Writer:
+        return layouts.find_writer(self._inputs, self._all_runs)
+
     def finish(self, verification: Verification) -> VerifiedBundle:
         """Return what the checks have read and derived."""
-        contents = BundleContents(self._store, self._inputs, self._register) if self.derived else None
+        contents = (
+            BundleContents(self._store, self._inputs, self._register, self._writer.layout) if self.derived else None
+        )
         return VerifiedBundle(verification, self.derived, contents)
 
     def file(self) -> Check:
@@ -514,23 +524,24 @@ class _BundleChecks:
         assert self.manifest is not None
         if not register.is_packed(self._zip):
             return None
-        check, self._register = register.check(self._zip, self.manifest, self._inputs, self._sizes)
+        check, self._register = register.check(self._zip, self.manifest, self._inputs, self._writer, self._sizes)
         return check
 
     def pages(self) -> Check:
         """Derive the pages, tables and workbooks again, and compare them."""
         self._progress("the pages")
+        writer = self._writer
         try:
-            self.derived = pages.derive(self._store, self._inputs, self._runs, self._register)
+            self.derived = pages.derive(self._store, self._inputs, self._runs, self._register, writer.layout)
         except pages.Underivable as error:
-            if pages.is_this_build(self._inputs):
+            if writer.is_known:
                 raise InvalidBundle(f"The pages cannot be derived from the runs: {error}") from None
             problem = f"This build cannot derive them: {error}"
-        if not pages.is_later(self._inputs):
+        if not writer.is_later:
             pages.check_names(self._zip, self._inputs, self._all_runs)
         if not self.derived:
-            return pages.unverified(self._inputs, problem)
-        return pages.check(self._zip, self._inputs, self.derived)
+            return pages.unverified(writer, problem)
+        return pages.check(self._zip, self._inputs, writer, self.derived)
 
 
 def _describe_incomplete_runs(numbers: list[int]) -> list[str]:

@@ -6,13 +6,14 @@ format that covers a cell, is therefore a difference. The workbook can be malici
 
 import io
 import re
-from collections.abc import Iterator
-from functools import cached_property
+from collections.abc import Iterable, Iterator
+from functools import cached_property, partial
 from itertools import zip_longest
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from auditor.errors import BundleError
 from auditor.runs.bundle.archive import BundleArchive, InvalidBundle
+from auditor.runs.bundle.rewording import Rewording
 from auditor.words import clip
 
 MAX_SIZE = 1 << 30
@@ -75,36 +76,37 @@ def cell_text(cell: Element) -> str:
     return "".join(cell.itertext())
 
 
-def find_difference(packed: bytes, derived: bytes) -> str:
-    """Return the first difference that a reader can see, or "" if there is none."""
+def find_difference(packed: bytes, derived: bytes, words: Rewording) -> str:
+    """Return the first difference that a reader can see, apart from these words, or "" if there is none."""
     expected = Workbook(derived)
     try:
-        return next(_differences(Workbook(packed, expected), expected), "")
+        return next(_differences(Workbook(packed, expected), expected, words), "")
     except MALFORMED as error:
         return f"it cannot be read: {error}"
 
 
-def _differences(actual: Workbook, expected: Workbook) -> Iterator[str]:
-    for name in sorted(actual.sheets.keys() ^ expected.sheets.keys()):
-        yield f"sheet `{name}` is {'added' if name in actual.sheets else 'missing'}"
+def _differences(actual: Workbook, expected: Workbook, words: Rewording) -> Iterator[str]:
+    if len(actual.sheets) != len(expected.sheets):
+        for name in sorted(actual.sheets.keys() ^ expected.sheets.keys()):
+            yield f"sheet `{name}` is {'added' if name in actual.sheets else 'missing'}"
     for sheet in actual.parse("xl/workbook.xml").iter(f"{_MAIN}sheet"):
         if sheet.get("state", "visible") != "visible":
             yield f"sheet `{sheet.get('name')}` is hidden"
     for part in sorted((set(actual.parts) ^ set(expected.parts)) - _IGNORED):
         yield f"its part {part} is {'added' if part in actual.parts else 'missing'}"
-    if _layout(actual, _STYLES) != _layout(expected, _STYLES):
+    if not _has_same_layout(actual, expected, _STYLES, words):
         yield "its fonts, colors or number formats differ"
     names = {part: name for name, part in expected.sheets.items()}
     for part in dict.fromkeys([*names, *expected.parts]):
         if part in _IGNORED or actual.content(part) == expected.content(part):
             continue
         if part in names:
-            yield from (f"sheet `{names[part]}`: {text}" for text in _row_differences(actual, expected, part))
-        if _layout(actual, part) != _layout(expected, part):
+            yield from (f"sheet `{names[part]}`: {text}" for text in _row_differences(actual, expected, part, words))
+        if not _has_same_layout(actual, expected, part, words):
             yield f"sheet `{names[part]}`: its columns, links or layout differ" if part in names else f"{part} differs"
 
 
-def _row_differences(actual: Workbook, expected: Workbook, part: str) -> Iterator[str]:
+def _row_differences(actual: Workbook, expected: Workbook, part: str, words: Rewording) -> Iterator[str]:
     for row, derived in zip_longest(actual.rows(part), expected.rows(part)):
         if row is None or derived is None or row.get("r") != derived.get("r"):
             yield f"row {row.get('r')} is added" if derived is None else f"row {derived.get('r')} is missing"
@@ -120,24 +122,41 @@ def _row_differences(actual: Workbook, expected: Workbook, part: str) -> Iterato
         for cell, original in zip(row, derived, strict=False):
             if cell.find(f"{_MAIN}f") is not None:
                 yield f"cell {cell.get('r')} contains a formula"
-            elif (text := cell_text(cell)) != cell_text(original):
+            elif not words.is_same(text := cell_text(cell), cell_text(original)):
                 yield f"cell {cell.get('r')} is `{clip(text)}`, not `{clip(cell_text(original))}`"
-            elif _normalize(cell) != _normalize(original):
+            elif not _is_same(cell, original, words):
                 yield f"cell {cell.get('r')} has another format"
 
 
-def _layout(workbook: Workbook, part: str) -> object:
-    """Return a part without its rows. Of the theme, only the colors can hide a text."""
-    root = workbook.parse(part)
-    return [_normalize(colors) for colors in root.iterfind(".//{*}clrScheme")] if part == _THEME else _normalize(root)
+def _has_same_layout(actual: Workbook, expected: Workbook, part: str, words: Rewording) -> bool:
+    """Return whether a part is the same without its rows. Of the theme, only the colors can hide a text."""
+    root, derived = actual.parse(part), expected.parse(part)
+    if part == _THEME:
+        return _are_same(root.findall(".//{*}clrScheme"), derived.findall(".//{*}clrScheme"), words)
+    return _is_same(root, derived, words)
 
 
-def _normalize(element: Element) -> object:
-    children = [_normalize(child) for child in element if child.tag not in _IGNORED]
+def _are_same(elements: Iterable[Element], derived: Iterable[Element], words: Rewording) -> bool:
+    actual, expected = ([each for each in side if each.tag not in _IGNORED] for side in (elements, derived))
+    return len(actual) == len(expected) and all(map(partial(_is_same, words=words), actual, expected))
+
+
+def _is_same(element: Element, derived: Element, words: Rewording) -> bool:
+    actual, expected = _attributes(element), _attributes(derived)
+    name, derived_name = actual.pop("name", ""), expected.pop("name", "")  # the name of a sheet consists of words
+    return (
+        (element.tag, actual) == (derived.tag, expected)
+        and words.is_same(name, derived_name)
+        and words.is_same(_own_text(element), _own_text(derived))
+        and _are_same(element, derived, words)
+    )
+
+
+def _own_text(element: Element) -> str:
     text = "" if len(element) else element.text or ""
     if element.tag == f"{_MAIN}definedName":  # versions of XlsxWriter quote the names of sheets differently
-        text = text.replace("'", "")
-    return element.tag, _attributes(element), text, children
+        return text.replace("'", "")
+    return text
 
 
 def _attributes(element: Element) -> dict[str, str]:

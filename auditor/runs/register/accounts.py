@@ -15,7 +15,7 @@ _RENAME_HINT = "If the account was renamed, list both logins under one name in `
 
 class KnownAccounts:
     """The IDs that each login has had in the readings of a repository. `is_earlier`: compare without `ordinary_events`
-    (`earlier_rules`). Only the login `ghost` is then a deleted account, and each edited title is reported."""
+    (`model/layout.py`). Only the login `ghost` is then a deleted account, and each edited title is reported."""
 
     def __init__(self, people: AccountIndex, *, is_earlier: bool = False) -> None:
         self.people, self.is_earlier = people, is_earlier

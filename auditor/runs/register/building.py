@@ -15,6 +15,7 @@ from auditor.model.configuration import Scope
 from auditor.model.control import BYPASS_CONTROL
 from auditor.model.facts.hosting import UNKNOWN_ACCOUNT
 from auditor.model.ids import join_id
+from auditor.model.layout import Feature
 from auditor.model.readings import ChangeRecord, Reading
 from auditor.model.register import (
     Completeness,
@@ -38,7 +39,6 @@ from auditor.runs.register.approvals import evaluate_approvals, find_authorship
 from auditor.runs.register.checks import drop_disproved, evaluate_checks, required_results
 from auditor.runs.register.completeness import compare_sources, find_reach
 from auditor.runs.register.deployments import DeploymentTest
-from auditor.runs.register.earlier_rules import Step
 from auditor.runs.register.facts import Branch, Change, Repository, change_key, combine
 from auditor.runs.register.identities import Identities
 from auditor.runs.register.marks import Marker
@@ -61,14 +61,13 @@ def build_register(
     end: str,
     sample: Sample | None = None,
     notices: Sequence[str] = (),
-    with_agents: bool = True,
-    lacks: Collection[Step] = (),
+    lacks: Collection[Feature] = (),
 ) -> Register:
     """Return the register from the date `start` to the date `end`. An empty date stands for the first or the last one
-    that was read. For `with_agents`, see `ReviewRules`. `lacks`: the rules to skip.
+    that was read. `lacks`: the rules that the release of a bundle did not have.
     Raises ConfigurationError if a pattern cannot be searched."""
     own = imports.select_own(readings)
-    build = partial(_build, settings, organization, start, end, sample, notices, with_agents=with_agents, lacks=lacks)
+    build = partial(_build, settings, organization, start, end, sample, notices, lacks=lacks)
     return build(own) if len(own) == len(readings) else imports.disclose(build(readings), build(own), readings)
 
 
@@ -81,15 +80,14 @@ def _build(
     notices: Sequence[str],
     readings: Sequence[Reading],
     *,
-    with_agents: bool,
-    lacks: Collection[Step],
+    lacks: Collection[Feature],
 ) -> Register:
     times = [reading.read_at for reading in imports.select_own(readings)]
     last_read_at = max(times, default="")
     start, end = find_dates(readings, start, end)
     period = intervals.of_dates(start, end)
     tickets, people = Tickets(settings, readings), AccountIndex(settings.people, settings.machine_accounts)
-    review_rules = ReviewRules(people, settings.standard, with_agents)
+    review_rules = ReviewRules(people, settings.standard, "agents" not in lacks)
     identities = Identities(readings, settings.renamed)
     scope = rename_in_scope(Scope(services=settings.services), identities.former_names)
     settings = replace(settings, services=scope.services)
@@ -190,7 +188,7 @@ class _RowBuilder:
         tickets: Tickets,
         review_rules: ReviewRules,
         waivers: Waivers,
-        lacks: Collection[Step],
+        lacks: Collection[Feature],
     ) -> None:
         self.line = branch.line()
         self._repository, self._name, self._branch = repository.name, name, branch

@@ -10,6 +10,7 @@ from msgspec.structs import replace
 from auditor.model.accounts import AccountIndex
 from auditor.model.control import Process
 from auditor.model.ids import join_id, local_name
+from auditor.model.layout import Feature
 from auditor.model.readings import (
     BranchRules,
     BypassRecord,
@@ -28,7 +29,6 @@ from auditor.readers.text.times import seconds_between
 from auditor.runs.register import differences
 from auditor.runs.register.accounts import AccountComparison, AccountIds, KnownAccounts
 from auditor.runs.register.differences import Difference, Part, TicketSearch
-from auditor.runs.register.earlier_rules import Step
 from auditor.runs.register.identities import with_current_names
 from auditor.runs.register.intervals import DAY
 from auditor.runs.register.patterns import add_patterns
@@ -411,7 +411,7 @@ def combine(
     renamed: Mapping[str, str],
     find_tickets: TicketSearch = lambda _: None,
     people: AccountIndex | None = None,
-    lacks: Collection[Step] = (),
+    lacks: Collection[Feature] = (),
 ) -> list[Repository]:
     """Return what is known about each repository, sorted by name. `lacks`: the rules to skip."""
     people = people or AccountIndex({})

@@ -7,11 +7,11 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from auditor.model.layout import Feature
 from auditor.model.readings import BypassRecord, ChangeRecord, RequiredCheck, Rule, RuleEvaluation, RuleVersion, Unread
 from auditor.model.register import Origin, TestResult
 from auditor.readers.text.times import seconds_between
 from auditor.reports.common.words import format_time
-from auditor.runs.register.earlier_rules import Step
 from auditor.runs.register.facts import OBSERVED_WITHIN, Branch, Seen
 from auditor.runs.register.words import explain, join_code, unknown
 from auditor.words import capitalize, inflect, plural
@@ -86,7 +86,7 @@ def _find_bypasses(branch: Branch) -> dict[str, str]:
 class RuleHistory:
     """All that was read about the rules of a branch."""
 
-    def __init__(self, branch: Branch, lacks: Collection[Step] = ()) -> None:
+    def __init__(self, branch: Branch, lacks: Collection[Feature] = ()) -> None:
         self._lacks = lacks
         self._evaluations: dict[str, tuple[RuleEvaluation, Seen]] = {}
         versions: dict[str, dict[str, RuleVersion]] = defaultdict(dict)

@@ -127,7 +127,7 @@ def test_a_stored_bundle_with_a_register_is_verified(auditor, release):
     folder = STORED / release
     outcome = auditor("verify", folder / "evidence.zip", "--key", folder / "evidence.pub", "--format", "json")
     checks = {check["what"]: check for check in json.loads(outcome.out)["checks"]}
-    assert outcome.code == 3
+    assert outcome.code == 0
     assert [checks[name]["state"] for name in ("signature", "runs", "judgement", "answers", "register")] == [
         "proven"
     ] * 5

@@ -131,9 +131,12 @@ def claim_other_build(files: Files) -> Files:
     return set_keys(REGISTER_INPUTS, build=OTHER_BUILD)(set_keys(INPUTS, build=OTHER_BUILD)(files))
 
 
-def claim_later_version(files: Files) -> Files:
-    files = set_keys(MANIFEST, tool={"name": "auditor", "version": "99.0"})(files)
-    return set_keys(INPUTS, version="99.0")(claim_other_build(files))
+def claim_version(version: str) -> Edit:
+    def edit(files: Files) -> Files:
+        files = set_keys(MANIFEST, tool={"name": "auditor", "version": version})(files)
+        return set_keys(INPUTS, version=version)(claim_other_build(files))
+
+    return edit
 
 
 def keep_contents_of(*numbers: int) -> Edit:
@@ -199,10 +202,10 @@ MANIPULATIONS = {
         "invented review": (edited(INVENTED_REVIEW), "pages", "wrong", "access-reviews.csv: line 2 has `.review.yaml"),
         "removed access list": (edited(remove_file("tables/access.csv")), "pages", "wrong", "access.csv: it is missing"),
         "edited access list, other build": (
-            edited(ADDED_ACCOUNT, claim_other_build), "pages", "wrong", "github:ana: person in the file, missing",
+            edited(ADDED_ACCOUNT, claim_other_build), "pages", "wrong", "access.csv: line 2 has `ana",
         ),
         "invented review, other build": (
-            edited(INVENTED_REVIEW, claim_other_build), "pages", "wrong", "review.yaml: complete in the file, missing",
+            edited(INVENTED_REVIEW, claim_other_build), "pages", "wrong", "line 2 has `.review.yaml",
         ),
         "edited OSCAL": (edited(OSCAL), "pages", "wrong", "oscal.json: line .* has `satisfied"),
         "edited register page": (
@@ -218,25 +221,28 @@ MANIPULATIONS = {
         "added table": (edited(add_file("csv/all.csv")), "pages", "wrong", "all.csv: `auditor export` does not write"),
         "removed workbook": (edited(remove_file("evidence.xlsx")), "pages", "wrong", "evidence.xlsx: it is missing"),
         "edited page, other build": (
-            edited(PAGE_TEXT, claim_other_build), "pages", "wrong", r"index.html, \S+: deviated in the file, \d+ of",
+            edited(PAGE_TEXT, claim_other_build), "pages", "wrong", r"index.html: line \d+ has `no deviation found",
         ),
         "edited table, other build": (
-            edited(in_failed_table, claim_other_build), "pages", "wrong", r"\.csv, .*: passed in the file, failed",
+            edited(in_failed_table, claim_other_build), "pages", "wrong", r"\.csv: line \d+ has `passed",
         ),
         "edited workbook, other build": (
-            edited(WORKBOOK, claim_other_build), "pages", "wrong", "evidence.xlsx, .*: passed in the file, failed",
+            edited(WORKBOOK, claim_other_build), "pages", "wrong", "evidence.xlsx: sheet .* is `passed`",
         ),
         "edited OSCAL, other build": (
-            edited(OSCAL, claim_other_build), "pages", "wrong", "oscal.json, .*: satisfied in the file, not-satisfied",
+            edited(OSCAL, claim_other_build), "pages", "wrong", "oscal.json: line .* has `satisfied",
         ),
         "added sentence, other build": (
-            edited(PAGE_NOTE, claim_other_build), "pages", "not proven", "may have been edited: index.html",
+            edited(PAGE_NOTE, claim_other_build), "pages", "wrong", "index.html: line .* has `<p>All findings",
         ),
         "added sentence, no inputs": (
-            edited(PAGE_NOTE, remove_file(INPUTS)), "pages", "not proven", "may have been edited: index.html",
+            edited(PAGE_NOTE, remove_file(INPUTS)), "pages", "wrong", "index.html: line .* has `<p>All findings",
+        ),
+        "added sentence, layout of an earlier release": (
+            edited(PAGE_NOTE, claim_version("2.0.0")), "pages", "not proven", "another build of `auditor`, 2.0.0",
         ),
         "added sentence, later version": (
-            edited(PAGE_NOTE, claim_later_version), "pages", "not checked", "a later version, 99.0",
+            edited(PAGE_NOTE, claim_version("99.0")), "pages", "not checked", "a later version, 99.0",
         ),
         "edited inputs": (
             edited(set_keys(INPUTS, period="2026-11-24..2026-11-24")), "runs", "wrong", "inputs.json do not match",

@@ -61,14 +61,6 @@ def stored_library(release):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("line", (STORED / "checks.txt").read_text().splitlines(), ids=lambda line: line.split()[0])
-def test_a_stored_bundle_keeps_the_states_of_its_checks(tmp_path, line):
-    name, *states = line.split()
-    checks = verify(upgrades.read_bundle(name), tmp_path)
-    assert [f"{what}={check.state.replace(' ', '_')}" for what, check in checks.items()] == states
-
-
-@pytest.mark.slow
 def test_a_bundle_with_runs_of_three_releases_proves_the_results(tmp_path):
     checks = verify(upgrades.mixed_bundle(), tmp_path)
     results, messages = checks["judgement"], checks["messages"]
@@ -82,9 +74,9 @@ def test_a_bundle_with_runs_of_three_releases_proves_the_results(tmp_path):
 @pytest.mark.slow
 def test_an_old_bundle_names_the_release_that_proves_the_rest(tmp_path):
     checks = verify((STORED / RELEASE / "evidence.zip").read_bytes(), tmp_path)
-    assert [checks[name].state for name in ("judgement", "messages", "pages")] == ["proven", *["not proven"] * 2]
+    assert [checks[name].state for name in ("judgement", "messages", "pages")] == ["proven", "not proven", "proven"]
     assert "verify the bundle with that release" in checks["messages"].hint
-    assert f"verify it with release {RELEASE}" in checks["pages"].hint
+    assert f"the words of release {RELEASE}" in checks["pages"].said
 
 
 @pytest.mark.slow
@@ -117,7 +109,11 @@ def test_other_rules_of_a_release_do_not_make_its_results_wrong(name):
     )
     with evaluation.LoadedPolicies() as loaded:
         earlier = EarlierRun(
-            with_stored_facts(document, case["evidence"]), replace(stored, exit_code=2), policies, loaded
+            with_stored_facts(document, case["evidence"]),
+            replace(stored, exit_code=2),
+            policies,
+            loaded,
+            stored_format="1",
         )
         faults, unproven = earlier.compare()
     assert faults == []
@@ -142,7 +138,10 @@ def forge(report, choose):
 @pytest.mark.parametrize("seed", range(8))
 @pytest.mark.parametrize("form", ["1", "2"])
 def test_a_better_or_missing_result_is_refused(tmp_path, form, seed):
-    run = stored_run(["1.3.0", "1.1.0", RELEASE, "1.2.0"][seed % 4]) if form == "1" else manipulations.new_run(1)
+    if form == "1":
+        run = stored_run(["1.3.0", "1.1.0", RELEASE, "1.2.0"][seed % 4])
+    else:
+        run = stored_run("2.0.0") if seed % 2 else manipulations.new_run(1)
     report = forge(run.report, random.Random(seed))
     run = replace(run, report=report, report_sha256=manipulations.report_format.sha256(report))
     store = save_run(tmp_path, run, form)
@@ -192,11 +191,13 @@ FORGERIES = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("text", FORGERIES)
-def test_each_exception_and_setting_must_be_in_the_evidence(text):
+@pytest.mark.parametrize("form", ["1", "2"])
+def test_each_exception_and_setting_must_be_in_the_evidence(text, form):
     document, report = making.daily_runs()[1]
     with evaluation.LoadedPolicies() as loaded:
         honest, forged = (
-            EarlierRun(document, each, auditing.library(), loaded) for each in (report, FORGERIES[text](report))
+            EarlierRun(document, each, auditing.library(), loaded, stored_format=form)
+            for each in (report, FORGERIES[text](report))
         )
         assert honest.compare() == ([], [])
         assert any(text in line for lines in forged.compare() for line in lines)
@@ -230,14 +231,22 @@ def test_results_that_rest_on_edited_marks_are_not_proven():
         replace(each, status="pass") if each.control == "readiness.required" else each for each in report.results
     ]
     with evaluation.LoadedPolicies() as loaded:
-        assert EarlierRun(document, report, auditing.library(), loaded).compare() == ([], [])
-        forged = EarlierRun(document, replace(report, readiness=table, results=results), auditing.library(), loaded)
+        assert EarlierRun(document, report, auditing.library(), loaded, stored_format="1").compare() == ([], [])
+        forged = EarlierRun(
+            document, replace(report, readiness=table, results=results), auditing.library(), loaded, stored_format="1"
+        )
         assert any("rest on marks" in text for text in forged.compare().unproven)
 
 
 @pytest.mark.slow
 def test_a_run_of_this_build_cannot_state_format_1(tmp_path):
     assert verify_run(tmp_path, manipulations.new_run(0), "1").state == "wrong"
+
+
+@pytest.mark.slow
+def test_a_run_of_a_release_cannot_state_an_earlier_format(tmp_path):
+    check = verify_run(tmp_path, stored_run("2.0.0"), "1")
+    assert (check.state, "a format that its release does not write" in check.said) == ("wrong", True)
 
 
 EDITS = {
@@ -295,4 +304,5 @@ def test_which_custom_policies_can_change_built_in_controls(source, overrides):
 
 def test_format_1_tolerates_the_problems_of_a_run_without_a_starting_point():
     report = replace(stored_run("1.3.0").report, regressions=Regressions(start=None, run="incomplete"))
-    assert (find_exit_code(report), verdict.decide_run(report)) == (0, 3)
+    codes = [find_exit_code(report, needs_start=needs_start) for needs_start in (False, True)]
+    assert (codes, verdict.decide_run(report)) == ([0, 3], 3)

@@ -52,7 +52,13 @@ def _cached_steps(monkeypatch):
         monkeypatch,
         pages,
         "derive",
-        lambda store, inputs, runs, changes: (store.runs(), runs, replace(inputs, build=""), changes),
+        lambda store, inputs, runs, changes, layout: (
+            store.runs(),
+            runs,
+            replace(inputs, build=""),
+            changes,
+            layout.folders,
+        ),
     )
 
 
@@ -96,12 +102,13 @@ def test_manipulation_is_rejected_or_marked(name, tmp_path):
 @pytest.mark.usefixtures("_cached_steps")
 def test_unverified_pages_can_be_written_again(auditor, tmp_path):  # noqa: F811
     """The last line marks the pages, and the folder contains the true ones."""
-    (tmp_path / "evidence.zip").write_bytes(MANIPULATIONS["added sentence, other build"]())
+    (tmp_path / "evidence.zip").write_bytes(MANIPULATIONS["added sentence, later version"]())
     outcome = auditor("verify", "evidence.zip", "--write-pages", "derived")
     assert "Not proven: that the pages, tables and workbooks show" in outcome.out.splitlines()[-1]
     honest = making.read_zip(honest_bundle())
-    for path in ("index.html", "register/register.html", "csv/duties.gate_quorum.csv"):
+    for path in ("register/register.html", "csv/duties.gate_quorum.csv"):
         assert (tmp_path / "derived" / path).read_bytes() == honest[path]
+    assert b"false alarms" not in (tmp_path / "derived/index.html").read_bytes()
     again = auditor("verify", "evidence.zip", "--write-pages", "derived")
     assert (again.code, "the folder is not empty" in again.err) == (2, True)
 

@@ -5,11 +5,16 @@ import re
 import pytest
 
 from auditor.reports import xlsx
-from auditor.runs.bundle.workbook import find_difference
+from auditor.runs.bundle import workbook
+from auditor.runs.bundle.rewording import Rewording
 from tests.runs.bundle.making import read_zip, write_zip
 from tests.runs.bundle.manipulations import SHEET, add_file, substitute
 
 STYLES, BOOK = "xl/styles.xml", "xl/workbook.xml"
+
+
+def find_difference(packed, derived):
+    return workbook.find_difference(packed, derived, Rewording({}))
 
 
 def create_workbook():

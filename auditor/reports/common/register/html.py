@@ -3,11 +3,11 @@ changes can be searched and filtered."""
 
 from collections import Counter
 from collections.abc import Iterator
-from importlib.resources import files
 from typing import NamedTuple
 
 from markupsafe import Markup
 
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.model.register import MarkedChange, Origin, Register, Row
 from auditor.reports.common.register import marks, programs, summary, wording
 from auditor.reports.common.register.values import Values, minute, values_by_origin, values_of
@@ -34,17 +34,19 @@ class Entry(NamedTuple):
     mark: MarkedChange | None
 
 
-def render(register: Register) -> bytes:
+def render(register: Register, layout: Layout = THIS_BUILD) -> bytes:
     """Return the page in UTF-8."""
-    style, script = (files(__package__).joinpath(name).read_text(encoding="utf-8") for name in ("page.css", "page.js"))
+    style, script = (templates.read_file(__package__, name, layout) for name in ("page.css", "page.js"))
     style = style.replace('"RUNNING"', templates.css_string(one_line(wording.heading(register))))
     marked = marks.by_row(register)
     entries = [_entry(row, marked.get(row.id)) for row in register.rows]
-    sources = sorted({origin.source for entry in entries for origin in entry.origins if origin.how == "reconstructed"})
-    environment = templates.environment(__package__)
+    origins = [origin for entry in entries for origin in entry.origins if origin.how == "reconstructed"]
+    sources = layout.sort_texts({origin.source for origin in origins})
+    environment = templates.environment(__package__, layout)
     environment.filters.update(code=mark_code, minute=minute, plural=plural, url=web_url)
     page = environment.get_template("page.html.j2").render(
         register=register,
+        layout=layout,
         style=Markup(style),  # noqa: S704 - ours, and a quoted text
         script=Markup(script),  # noqa: S704 - ours
         policy=templates.content_security_policy(style, script),

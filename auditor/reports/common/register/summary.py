@@ -210,19 +210,21 @@ def notes(row: Row, contradictions: Sequence[str]) -> list[tuple[TestStatus, str
     return found
 
 
-def unknowns(register: Register) -> list[Unknown]:
+def unknowns(register: Register, *, joins_reviewers: bool = True) -> list[Unknown]:
     """Return what is unknown, the most frequent reason first. Reasons that differ only in their dates or
-    reviewers are joined."""
+    reviewers are joined. The templates of earlier releases do not join reviewers."""
     groups: dict[tuple[str, ...], list[tuple[Row, list[str]]]] = {}
     for row in register.rows:
         for topic, reason in unknown_values(row):
             parts = _DATE.split(reason)
-            groups.setdefault((topic, *(_REVIEWERS.sub("", it) for it in parts[::2])), []).append((row, parts))
+            texts = [_REVIEWERS.sub("", text) if joins_reviewers else text for text in parts[::2]]
+            groups.setdefault((topic, *texts), []).append((row, parts))
     found = []
     for (topic, *_), members in groups.items():
         variants = zip(*(parts for _, parts in members), strict=True)
         first, *others = map(list, variants)
-        reason = _join_reviewers(first) + "".join(_date_range(texts, "on dates from {} to {}") for texts in others)
+        start = _join_reviewers(first) if joins_reviewers else first[0]
+        reason = start + "".join(_date_range(texts, "on dates from {} to {}") for texts in others)
         found.append(Unknown(topic, reason, [row for row, _ in members]))
     return sorted(found, key=lambda unknown: (-len(unknown.rows), unknown.topic, unknown.reason))
 

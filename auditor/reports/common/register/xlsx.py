@@ -3,6 +3,9 @@
 from collections.abc import Iterator, Sequence
 from datetime import date, datetime
 
+from msgspec.structs import replace
+
+from auditor.model.layout import THIS_BUILD, Layout
 from auditor.model.register import MarkedChange, Register, Row, TestResult
 from auditor.reports.common.register import marks, programs, summary, wording
 from auditor.reports.common.register.values import Value, values_by_origin, values_of
@@ -39,9 +42,14 @@ _GUIDE = (
 )
 
 
-def render(register: Register) -> bytes:
-    """Return the workbook."""
-    return workbook(wording.heading(register), register.last_read_on or register.end, sheets(register))
+def render(register: Register, layout: Layout = THIS_BUILD) -> bytes:
+    """Return the workbook, without the rows of the first sheet and the columns that a layout lacks."""
+    first, *tables = sheets(register)
+    shown = [replace(first, rows=[row for row in first.rows if layout.has_label(str(row[0]))])]
+    for table in tables:
+        positions = [position for position, (heading, _) in enumerate(table.columns) if layout.has_label(heading)]
+        shown.append(table.with_columns(positions))
+    return workbook(wording.heading(register), register.last_read_on or register.end, shown)
 
 
 def sheets(register: Register) -> Sequence[Sheet]:

@@ -130,7 +130,7 @@ def _summarize(
     def tally(table: str, column: str) -> str:
         return ", ".join(f"{name} ({count:,})" for name, count in Counter(filter(None, cells(table, column))).items())
 
-    headline = wording.headline(latest).removeprefix(f"{latest.organization}: ")
+    headline = wording.summarize(latest)
     alone = [entry.name for entry in latest.entries if entry.alone.count]
     further = [f"Without another person: {shorten_list(alone)}."] * bool(alone) + wording.describe_outsiders(latest)
     if stated := [entry.name for entry in latest.entries if entry.confirmed_alone]:

@@ -4,7 +4,7 @@ from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from auditor.model.assessment import AccessRow, Assessment
-from auditor.reports import csv, xlsx
+from auditor.reports import xlsx
 from auditor.runs.assessment.access.columns import TABLES, UNKNOWN_NAME, AccessTable
 from auditor.runs.assessment.columns import TABLES_VERSION
 
@@ -26,14 +26,11 @@ class Excerpt(NamedTuple):
     total: int
 
 
-def csv_files(assessment: Assessment) -> dict[str, bytes]:
-    """Return the CSV files: path -> content."""
-    return {
-        TABLES[name].path: csv.table(
-            [[*TABLES[name].headings, "Format version"], *([*map(str, row), TABLES_VERSION] for row in rows)]
-        ).encode("utf-8", "replace")
-        for name, rows in assessment.access_tables.items()
-    }
+def csv_tables(assessment: Assessment) -> Iterator[tuple[str, list[list[str]]]]:
+    """Yield the path and the lines of each CSV file."""
+    for name, rows in assessment.access_tables.items():
+        header = [*TABLES[name].headings, "Format version"]
+        yield TABLES[name].path, [header, *([*map(str, row), TABLES_VERSION] for row in rows)]
 
 
 def sheets(assessment: Assessment) -> Iterator[xlsx.Sheet]:
