@@ -18,8 +18,6 @@ from auditor.readers.http.response_store import ResponseStore, StoredResponse, h
 from auditor.readers.text import redact
 
 NAME = "github-responses"
-_HEADER = b"reduced\n"
-"""The beginning of the cache. Without it, a cache can have whole descriptions, and is replaced instead of restored."""
 MAX_BYTES = 256 * 1024 * 1024
 """The compressed size from which further responses are omitted."""
 _GITHUB = re.compile(r"POST /graphql#|GET (?:credential-\d+:)?/(?:repos|repositories|orgs|users?)\b")
@@ -36,10 +34,10 @@ class RunCache(Protocol):
     """
 
     def load(self, name: str) -> bytes | None:
-        """Return the data that was saved last, or None if it is missing, damaged or unreadable."""
+        """Return the data that the previous run saved, or None if it is missing, changed or unreadable."""
 
     def save(self, name: str, data: bytes) -> None:
-        """Replace an object atomically. Do nothing if it cannot be written."""
+        """Keep an object for the next run."""
 
 
 @contextlib.contextmanager
@@ -57,10 +55,8 @@ def kept(cache: RunCache, answers: ResponseStore) -> Iterator[None]:
 def _restore(data: bytes, answers: ResponseStore) -> set[str]:
     """Store the responses that are newer than those in the folder. Return the requests of all."""
     requests: set[str] = set()
-    if not data.startswith(_HEADER):
-        return requests
     errors = (OSError, EOFError, zlib.error, msgspec.MsgspecError)
-    with contextlib.suppress(*errors), gzip.GzipFile(fileobj=io.BytesIO(data[len(_HEADER) :])) as stream:
+    with contextlib.suppress(*errors), gzip.GzipFile(fileobj=io.BytesIO(data)) as stream:
         while size := int.from_bytes(stream.read(4)):
             answer, audience = msgspec.msgpack.decode(stream.read(size), type=_Record)
             requests.add(answer.request)
@@ -77,7 +73,7 @@ def _pack(requests: Iterable[str], answers: ResponseStore) -> bytes:
             if packed.tell() < MAX_BYTES and (record := _find_without_secrets(request, answers)):
                 data = msgspec.msgpack.encode(record)
                 stream.write(len(data).to_bytes(4) + data)
-    return _HEADER + packed.getvalue()
+    return packed.getvalue()
 
 
 def _find_without_secrets(request: str, answers: ResponseStore) -> _Record | None:

@@ -1,22 +1,18 @@
 """The responses of GitHub in the cache of a run store."""
 
 import gzip
-
-import msgspec
+from types import SimpleNamespace
 
 from auditor.collect import github_responses
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
-from auditor.runs.store import Store
-from auditor.runs.store.cache import StoreCache
 
 SECRET = b"ghp_" + b"s" * 36
 CHECKPOINT = "CHECKPOINT https://api.github.com/my-org"
 
 
 def test_secrets_and_files_do_not_reach_the_store(tmp_path):
-    store = Store(str(tmp_path / "store"))
-    store.claim("my-org")
-    cache = StoreCache(store)
+    objects = {}
+    cache = SimpleNamespace(load=objects.get, save=objects.__setitem__)
     answers = ResponseStore(tmp_path / "first", used={}, checkpoints={CHECKPOINT: True})
     bodies = {
         "GET /repos/my-org/pay": b'{"id":1,"temp_clone_token":"ABCDEFGHIJKLMNOP"}',
@@ -38,15 +34,3 @@ def test_secrets_and_files_do_not_reach_the_store(tmp_path):
             "GET /repos/my-org/pay/tags": (b"[]", {"etag": "1"}),
             CHECKPOINT: (bodies[CHECKPOINT], {"etag": "1"}),
         }
-
-
-def test_a_cache_that_can_have_whole_descriptions_is_replaced(tmp_path):
-    store = Store(str(tmp_path / "store"))
-    store.claim("my-org")
-    cache, request = StoreCache(store), "POST /graphql#pulls {}"
-    record = msgspec.msgpack.encode((StoredResponse(request, 200, b'{"body":"Log in as demo."}'), ""))
-    cache.save(github_responses.NAME, whole := gzip.compress(len(record).to_bytes(4) + record))
-    answers = ResponseStore(tmp_path / "answers")
-    with github_responses.kept(cache, answers):
-        assert answers.find(request) is None
-    assert cache.load(github_responses.NAME) != whole

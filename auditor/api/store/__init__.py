@@ -29,7 +29,7 @@ class History:
         return self._project
 
     def prepare(self, evidence: Evidence) -> None:
-        """Decide whether this run is saved, and save the cache if it is."""
+        """Decide whether this run is saved."""
 
     def add(self, report: Report, evidence: Evidence, *, with_register: bool) -> Report:
         """Save this run, and return the report with the earlier runs."""

@@ -10,11 +10,12 @@ from auditor.api.store import History
 from auditor.api.store.default_place import has_default_store
 from auditor.api.store.runs import Runs, describe_saved
 from auditor.api.store.saved_as import add_saved_as
+from auditor.collectors.github import read_stored_secrets
 from auditor.errors import StoreError
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import READINGS_FILE, Run
-from auditor.runs.store.cache import HeldCache, StoreCache
+from auditor.runs.store.cache import StoreCache
 from auditor.runs.store.contents import REGISTER
 from auditor.runs.store.objects import BUCKETS
 lazy from auditor.api.register.copies import copy_default_register
@@ -25,14 +26,16 @@ class StoredHistory(History):
     """Compares a run with the previous one, and saves it if it may. An error of the store does not hide the findings."""
 
     has_store = True
-    cache: HeldCache | None
+    cache: StoreCache | None = None
 
     def __init__(self, project: Project, runs: Runs, alerts: Alerts, *, reuse: bool) -> None:
         super().__init__(project, runs.runtime)
         self._runs, self._alerts = runs, alerts
         self._saved: Run | None = None
         self._error: StoreError | None = None
-        self.cache = HeldCache(StoreCache(runs.store)) if reuse and runs.objection is None else None
+        # Without a secret that the next run also has, this run cannot prove that it wrote the cache.
+        if reuse and runs.objection is None and (secret := read_stored_secrets()):
+            self.cache = StoreCache(runs.store, secret, runs.last)
 
     def with_previous_run(self) -> Project:
         return replace(self._project, configuration=self._runs.with_previous_schedule(self._project.configuration))
@@ -40,8 +43,6 @@ class StoredHistory(History):
     def prepare(self, evidence: Evidence) -> None:
         configuration = self._project.configuration
         runs = self._runs = self._alerts.runs = self._runs.with_audited_files(configuration, evidence)
-        if runs.objection is None and self.cache is not None:
-            self.cache.release()
         if runs.objection is None and has_default_store(configuration.root):
             copy_default_register(configuration.root, runs.store, runs.store.organization, runs.runtime)
 
@@ -68,6 +69,8 @@ class StoredHistory(History):
             self._error = StoreError(f"This run was not saved: {error}", error.hint)
             prepare(None)
         self._alerts.release(self._saved)
+        if self._saved is not None and self.cache is not None:
+            self.cache.release(self._saved)
 
     def announce(self) -> None:
         self._alerts.report()

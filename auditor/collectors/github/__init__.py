@@ -319,6 +319,13 @@ def without_credentials() -> str:
     return f"GitHub: no token is set, so only public data can be read. Set {TOKENS[0]}, or {APP} and {KEY}."
 
 
+def read_stored_secrets() -> bytes:
+    """Return the credentials that do not change with each run, as material for a key. Empty if there are none."""
+    from auditor.collectors.github.credentials import auth
+
+    return auth.read_stored_secrets()
+
+
 def sender(owner: str) -> GithubWriter:
     """Return a client that publishes reports in repositories of `owner`, with the credentials and the server in the environment.
     Raises UsageError without credentials, and TransportError."""

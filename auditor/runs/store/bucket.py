@@ -122,7 +122,7 @@ class Bucket:
         return is_interrupted and state.attempt_number < ATTEMPTS
 
     def replace(self, path: str, data: bytes) -> None:
-        """Create or replace an object atomically."""
+        """See Objects."""
         try:
             self._api.put(self._store, path, data, use_multipart=False)
         except (self._api.exceptions.BaseError, FileNotFoundError) as error:

@@ -57,7 +57,7 @@ class Folder:
             raise self._store_error(error) from None
 
     def replace(self, path: str, data: bytes) -> None:
-        """Create or replace an object atomically."""
+        """See Objects."""
         self.create_all([(path, data)])
 
     def names(self, folder: str) -> Iterator[str]:

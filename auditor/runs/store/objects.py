@@ -32,6 +32,11 @@ class Objects(Protocol):
     def create_all(self, objects: Iterable[tuple[str, bytes]]) -> None:
         """Create several objects. Objects that already exist are no error."""
 
+    def replace(self, path: str, data: bytes) -> None:
+        """Create or replace an object. Folders and buckets do this atomically."""
+        self.remove([path])
+        self.create(path, data)
+
     def names(self, folder: str) -> Iterator[str]:
         """Return the paths of all objects in a folder, sorted."""
 

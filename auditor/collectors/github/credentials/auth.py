@@ -16,6 +16,8 @@ APP, KEY = "GITHUB_APP_ID", "GITHUB_APP_PRIVATE_KEY"
 NUMBERS = range(1, 21)
 """Further credentials are in variables with a number, such as GITHUB_TOKEN_2."""
 _MAX_KEY = 64 * 1024
+_INSTALLATION_TOKEN = "ghs_"  # noqa: S105 - only the prefix
+"""The beginning of a workflow's own token, and of each other token that GitHub creates for one job."""
 
 
 @dataclass(frozen=True)
@@ -63,6 +65,15 @@ def read_all_credentials(owner: str) -> list[Credentials]:
     for credentials in _read_numbered(owner):
         by_audience.setdefault(credentials.audience, credentials)
     return list(by_audience.values()) or [Credentials()]
+
+
+def read_stored_secrets() -> bytes:
+    """Return the private keys and tokens that the next run also has. Empty if there are none."""
+    try:
+        secrets = {credentials.key or credentials.token for credentials in _read_numbered("")}
+    except UsageError:  # the collector reports it, if GitHub is read
+        return b""
+    return "\0".join(sorted(each for each in secrets if not each.startswith(_INSTALLATION_TOKEN))).encode()
 
 
 def is_set(*names: str) -> bool:
