@@ -9,6 +9,7 @@ from auditor import config
 from auditor.api.runtime import Runtime
 from auditor.errors import AuditorError, StoreError, Terminated
 from auditor.model.record import ORGANIZATION
+from auditor.model.run import UNNAMED_CI, Run
 from auditor.readers.ci_environment import find_provenance
 from auditor.readers.text.times import now
 lazy from auditor.api import notify
@@ -22,7 +23,6 @@ lazy from auditor.api.store.raw_settings import read_setting, read_store_place
 lazy from auditor.api.store.runs import Runs
 lazy from auditor.model.evidence import Evidence
 lazy from auditor.model.report import Report
-lazy from auditor.model.run import Run
 lazy from auditor.runs.store import Store
 lazy from auditor.runs.store.origin import Audited, decide_official
 
@@ -122,7 +122,7 @@ class Alerts:
         try:
             return decide_official(Audited(root.absolute(), [path] if path else []))[1] is None
         except OSError:  # the current folder no longer exists
-            return bool(find_provenance().system)
+            return find_provenance().system not in {"", UNNAMED_CI}
 
     def _find_config(self) -> Path | None:
         with contextlib.suppress(AuditorError, OSError):

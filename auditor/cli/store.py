@@ -50,7 +50,7 @@ def command() -> None:
 def listing(store: str | None, form: str) -> int:
     """List the runs, with the latest at the end.
 
-    A run is official if a job audited the committed files of the default branch. In a store that has such runs, the
+    A run is official if a named job audited the latest commit of the default branch. In a store that has such runs, the
     others are marked `not official`.
     """
     opened = lookup.open_store(store, common.open_runtime())

@@ -14,6 +14,8 @@ READINGS_FILE = "auditor-readings.jsonl"
 """The file next to `auditor.yaml` from which an audit imports readings for the register of changes."""
 RUNS_ARTIFACT = "audit-runs"
 """The artifact in which the generated workflow keeps a run store that is no bucket."""
+UNNAMED_CI = "another CI system"
+"""The `system` of a process that has only the variable `CI`. A terminal can have it too, so it is no job."""
 SAVE_HINT = "To save a run, start the scheduled job, or run `auditor audit --store` with a new folder."
 
 Timing = Literal["on time", "late", "early", "not recorded"]
@@ -66,6 +68,8 @@ class Provenance(Record, frozen=True, kw_only=True):
     """URL of the job. Empty if there is none."""
     person: str = ""
     """Account that ran the command or started the job. Empty if unknown."""
+    account: str | UnsetType = UNSET
+    """Account of a job that `AUDITOR_JOB_NAME` names. Missing for other writers, and if it was not recorded."""
     uncommitted: bool = False
     """Whether an audited file was changed, added or deleted since the commit of its repository. False if unknown."""
     official: bool | UnsetType = UNSET

@@ -9,7 +9,7 @@ from urllib.parse import urlsplit
 
 import msgspec
 
-from auditor.model.run import RUNS_ARTIFACT, Provenance
+from auditor.model.run import RUNS_ARTIFACT, UNNAMED_CI, Provenance
 
 _BASE_VARIABLES = ("GITHUB_BASE_REF", "CI_PULL_REQUEST_BASE")
 """The variables of GitHub Actions and gocdnext for the base branch."""
@@ -132,6 +132,7 @@ def find_provenance() -> Provenance:
 
     CI systems are checked before Kubernetes, because their jobs often run in Pods.
     """
+    account: str | msgspec.UnsetType = msgspec.UNSET
     if _variable("GITHUB_ACTIONS") == "true":
         system, job = "GitHub Actions", _name_job("GITHUB_WORKFLOW", "GITHUB_RUN_NUMBER")
         # the actor of a scheduled run is the last person who changed the schedule
@@ -145,15 +146,16 @@ def find_provenance() -> Provenance:
     elif _variable("JENKINS_URL") and _variable("BUILD_NUMBER"):
         system, job, person = "Jenkins", _name_job("JOB_NAME", "BUILD_NUMBER"), _variable("BUILD_USER_ID")
     elif _variable("AUDITOR_JOB_NAME"):
-        system, job, person = "another scheduler", _variable("AUDITOR_JOB_NAME"), ""
-    elif _variable("CI").lower() in {"true", "1"}:
-        system, job, person = "another CI system", "", ""
+        # The account shows a later audit that it is the same cron job, if the variable gets lost.
+        system, job, person, account = "another scheduler", _variable("AUDITOR_JOB_NAME"), "", _find_account()
     elif _variable("KUBERNETES_SERVICE_HOST") and not os.isatty(0):  # with a terminal, a person uses the Pod
         pod = _variable("HOSTNAME")  # the name of a Job, followed by a random suffix
         system, job, person = "Kubernetes", f"Pod {pod}" if pod else "", ""
+    elif _variable("CI").lower() not in {"", "0", "false"}:
+        system, job, person = UNNAMED_CI, "", ""
     else:
         return Provenance(person=_find_account())
-    return Provenance(system=system, job=job, url=_remove_credentials(find_run_url()), person=person)
+    return Provenance(system=system, job=job, url=_remove_credentials(find_run_url()), person=person, account=account)
 
 
 def remove_run_number(provenance: Provenance) -> str:

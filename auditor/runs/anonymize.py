@@ -205,7 +205,7 @@ class _Anonymizer:
     def anonymize_provenance(self, provenance: Provenance) -> Provenance:
         """Replace the person. The job and its URL are omitted, because they can contain the name of a branch or user."""
         person = self._names.find_pseudonym(provenance.person) if provenance.person else provenance.person
-        return replace(provenance, person=person, job="", url="")
+        return replace(provenance, person=person, job="", url="", account=UNSET)
 
     def anonymize_cause(self, cause: Cause) -> Cause:
         """Return the cause of changed results with a pseudonym for the author of the commit, and without the texts that

@@ -1,6 +1,7 @@
 """Only an official run changes the team's store."""
 
 import json
+import shutil
 
 import pytest
 
@@ -94,6 +95,57 @@ def test_uncommitted_keep_deletes_nothing_in_an_audit_or_with_prune(team):
     team.audit()
     assert team.run("store", "prune").code == 0
     assert before <= team.hash_store().keys()
+
+
+def test_variable_ci_deletes_nothing_from_a_copy_without_git(team):
+    list_old_files(team)
+    before = team.hash_store()
+    team.replace(CONFIG, "400d", "30d")
+    shutil.rmtree(team.folder / ".git")
+    outcome = team.audit(CI="true")
+    assert (outcome.code, "set AUDITOR_JOB_NAME" in outcome.err, team.hash_store()) == (2, True, before)
+    assert [team.audit(*options, CI="true").code for options in (["--no-store"], ["--control", "duties.*"])] == [1, 1]
+
+
+@pytest.mark.parametrize("name", [None, "nightly"], ids=["never had a name", "lost its name"])
+def test_cron_job_that_stops_saving_fails_and_other_accounts_do_not(team, name):
+    team.audit("--offline", "--store", team.store, LOGNAME="cron", AUDITOR_JOB_NAME=name)
+    team.keep_runs()
+    codes = [team.audit("--offline", "--quiet", LOGNAME=account).code for account in ("cron", "ada")]
+    assert (codes, team.count_runs()) == ([2, 1], 1)
+
+
+def test_job_that_cannot_save_because_of_offline_fails(team):
+    team.append(CONFIG, "store: {place: s3://my-org/audits}\n")
+    team.merge()
+    assert [team.audit_in_job("--offline").code, team.audit("--offline").code] == [2, 1]
+
+
+def test_changes_with_another_organization_does_not_lock_out_the_first_night(team):
+    team.keep_runs()
+    team.replace(CONFIG, "organization: my-org", "organization: my-test")
+    team.run("changes", "--since", "10d")
+    assert Store(str(team.store)).organization == "my-test"
+    team.git("restore", CONFIG)
+    assert "It now belongs to my-org" in " ".join(team.audit_in_job().err.split())
+    assert (team.count_runs(), team.run("store", "verify").code) == (1, 0)
+
+
+def test_uncommitted_keep_does_not_prune_the_runs_of_a_cron_job_without_a_name(team):
+    for days in (100, 2, 1):
+        team.audit("--offline", "--store", team.store, days_ago=days)
+    before = team.hash_store()
+    team.append(CONFIG, f"store: {{place: '{team.store}', keep: 30d}}\n")
+    assert (team.run("store", "prune").code, team.hash_store()) == (0, before)
+
+
+def test_pseudonyms_hide_the_account_of_a_cron_job(team):
+    team.keep_runs()
+    team.audit("--offline", LOGNAME="zoe-cron", AUDITOR_JOB_NAME="nightly")
+    team.export("runs", "--pseudonyms")
+    shutil.unpack_archive(team.home / "evidence.zip", team.home / "bundle")
+    records = [(folder / "runs/00000001.json").read_text() for folder in (team.store, team.home / "bundle/store")]
+    assert ["zoe-cron" in record for record in records] == [True, False]
 
 
 def test_merged_keep_deletes_the_expired_month(team):

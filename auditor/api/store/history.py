@@ -42,7 +42,7 @@ class StoredHistory(History):
 
     def prepare(self, evidence: Evidence) -> None:
         configuration = self._project.configuration
-        runs = self._runs = self._alerts.runs = self._runs.with_audited_files(configuration, evidence)
+        runs = self._runs = self._alerts.runs = self._runs.with_audited_files(evidence)
         if runs.objection is None and has_default_store(configuration.root):
             copy_default_register(configuration.root, runs.store, runs.store.organization, runs.runtime)
 
@@ -51,7 +51,7 @@ class StoredHistory(History):
         report, shown = runs.with_earlier_runs(report, evidence, library)
         if runs.objection is None:
             self._save(report, evidence)
-        elif runs.objection.is_fault and runs.provenance.job:  # CI=true alone can be a terminal
+        elif runs.objection.is_fault:
             self._error = StoreError(f"This run was not saved, because {runs.objection.reason}.", runs.objection.hint)
         report = replace(report, comparison=shown)  # the record and the notification are about the store's last run
         report = add_saved_as(report, self._saved, runs.store)

@@ -17,6 +17,7 @@ from auditor.model.configuration import StoreSettings
 from auditor.model.evidence import Evidence
 from auditor.model.report import Report
 from auditor.model.run import SAVE_HINT, Run
+from auditor.readers.text.durations import parse_duration
 from auditor.readers.text.times import seconds_between
 from auditor.runs.store import Store
 from auditor.runs.store.objects import BUCKETS, SCHEME, open_objects
@@ -101,8 +102,15 @@ def find_last_official_run(store: Store) -> Run | None:
 
 def find_keep(store: Store, store_option: str | None, runtime: Runtime) -> str:
     """Return `store.keep` of the last official run, or else that of the current folder. Raises StoreError."""
-    if (run := find_last_official_run(store)) is None:
-        return settings(store_option, runtime).keep
+    if (run := find_last_official_run(store)) is not None:
+        return _read_keep(store, run)
+    own = settings(store_option, runtime).keep
+    # A cron job without a name can have saved the team's runs. An edit in this folder must not delete them.
+    latest = store.latest_run()
+    return max(own, _read_keep(store, latest), key=parse_duration) if latest is not None else own
+
+
+def _read_keep(store: Store, run: Run) -> str:
     text = store.configuration(run).get(config.NAME, "")
     return read_setting(text.encode(), "store", "keep") or StoreSettings(place="").keep
 

@@ -28,7 +28,7 @@ from auditor.runs.provenance import MAX_DELAY, describe_delay, find_timing
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store import configuration as configured
 from auditor.runs.store.objects import BUCKETS
-from auditor.runs.store.origin import Objection, decide_official
+from auditor.runs.store.origin import Audited, Objection, decide_official
 from auditor.runs.store.previous_run import find_previous_run
 from auditor.runs.store.pruning import prune
 lazy from auditor.api.checks import check_since
@@ -40,7 +40,7 @@ lazy from auditor.reports.common.regressions import describe_starting_point
 lazy from auditor.runs.bundle.timestamp import stamp_run
 lazy from auditor.runs.history import Names, past, register
 lazy from auditor.runs.outbox import Outbox
-lazy from auditor.runs.register import register_settings
+lazy from auditor.runs.register import has_register, register_settings
 
 
 class Runs(Struct, frozen=True):
@@ -51,6 +51,7 @@ class Runs(Struct, frozen=True):
     last: Run | None
     """Previous run. None for the first run."""
     runtime: Runtime
+    writer: writers.Writer
     provenance: Provenance
     """Who or what runs this audit."""
     objection: Objection | None
@@ -62,9 +63,9 @@ class Runs(Struct, frozen=True):
     starts: bool = False
     """Whether a person has asked for a starting point."""
 
-    def with_audited_files(self, configuration: Configuration, evidence: Evidence) -> Runs:
+    def with_audited_files(self, evidence: Evidence) -> Runs:
         """Return the store for a run that has read these files. An uncommitted one can end its permission to write."""
-        provenance, objection = _find_writer(self.store, configuration, evidence, self.runtime)
+        provenance, objection = self.writer.decide(evidence)
         return msgspec.structs.replace(self, provenance=provenance, objection=objection)
 
     def with_previous_schedule(self, configuration: Configuration) -> Configuration:
@@ -268,16 +269,24 @@ def open_for_run(
         return None
     writers.refuse_public_workflow()
     if runtime.offline and settings.place.startswith(BUCKETS):
+        _, objection = decide_official(Audited(configuration.root))
+        if objection is None or objection.is_fault:  # or else a job stops saving, and no one notices
+            raise StoreError(
+                f"This run cannot be saved in {settings.place}, because of --offline.",
+                "Remove --offline, or add --no-store.",
+            )
         runtime.note(f"This run is not saved in {settings.place}, because of --offline.")
         return None
     try:
         store = Store(settings.place)
-        provenance, objection = _find_writer(store, configuration, None, runtime)
+        writer, latest = writers.Writer(store, configuration, runtime), store.latest_run()
+        provenance, objection = writer.decide()
         if objection is None:
+            if provenance.official and latest is None:
+                _take_over(store, configuration.scope.organization, runtime)
             store.claim(configuration.scope.organization)
-        else:
+        elif latest is not None:
             store.check_owner(configuration.scope.organization)
-        latest = store.latest_run()
     except StoreError as error:
         without_it = "" if place else "To run the audit without the run store, add --no-store"
         hints = [hint.removesuffix(".") + "." for hint in (error.hint, without_it) if hint]
@@ -285,13 +294,17 @@ def open_for_run(
     if latest is not None and (wrong := lookup.clock_problem(latest, now())):
         runtime.warn(f"{store.objects.name}: {wrong}")
     files = configured.configuration_files(configuration)
-    return Runs(store, settings, latest, runtime, provenance, objection, files, configuration.root, starts)
+    return Runs(store, settings, latest, runtime, writer, provenance, objection, files, configuration.root, starts)
 
 
-def _find_writer(
-    store: Store, configuration: Configuration, evidence: Evidence | None, runtime: Runtime
-) -> tuple[Provenance, Objection | None]:
-    """Return who or what runs this audit, and why it must not change the store. Raises StoreError."""
-    provenance, objection = decide_official(writers.describe_audit(configuration, evidence), runtime.responses)
-    is_refused = objection is not None and writers.is_team_store(store, configuration)
-    return provenance, objection if is_refused else None
+def _take_over(store: Store, organization: str, runtime: Runtime) -> None:
+    """Give a store without runs to the organization of its first official run. Raises StoreError.
+
+    `auditor changes` can create a store from any auditor.yaml, whose `organization` must not lock out the job.
+    """
+    if store.organization.lower() != organization.lower() and has_register(store):
+        runtime.warn(
+            f"`auditor changes` created {store.objects.name} for {store.organization}. It now belongs to {organization}.",
+            "Run `auditor changes`, and check that the register lists only your repositories.",
+        )
+        store.rename(organization)

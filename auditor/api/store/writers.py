@@ -1,38 +1,97 @@
-"""Decide whether an audit may change its run store. Only official runs change the team's store."""
+"""Decide whether an audit may change its run store. Only official runs change the team's store.
 
+The team's store is that of `store.place` or of the generated workflow, or one with official runs. Any other is personal.
+"""
+
+import functools
 from contextlib import closing
 from pathlib import Path
 
+from auditor.api.runtime import Runtime
 from auditor.api.store import lookup
 from auditor.api.store.first_run import absolute_location
 from auditor.api.store.raw_settings import read_store_place
+from auditor.collect.runner import create_tasks
+from auditor.collectors.github import read_recent_heads
 from auditor.config import Configuration, list_rule_files
 from auditor.errors import StoreError, UsageError
+from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Evidence
-from auditor.model.run import READINGS_FILE
+from auditor.model.run import READINGS_FILE, Provenance
 from auditor.readers import ci_environment
 from auditor.readers.folders import walk
-from auditor.readers.git.checkout import find_default_branch
+from auditor.readers.git.checkout import RecentHeads, find_default_branch
 from auditor.readers.git.commits import Commits
 from auditor.readers.text.files import Unreadable, git_root
 from auditor.runs.store import Store
 from auditor.runs.store.objects import BUCKETS
-from auditor.runs.store.origin import Audited, decide_official, select_official
+from auditor.runs.store.origin import (
+    Audited,
+    KnownCommits,
+    Objection,
+    decide_official,
+    is_same_reader,
+    read_checkout,
+    select_official,
+)
 
 
-def is_team_store(store: Store, configuration: Configuration) -> bool:
-    """Return whether a store is that of `store.place` or of the generated workflow, or has official runs. Any other
-    store is personal. Raises StoreError."""
-    place, configured = store.objects.name, lookup.configured_store(configuration, None)
+class Writer:
+    """This audit as a writer of a store."""
+
+    def __init__(self, store: Store, configuration: Configuration, runtime: Runtime) -> None:
+        """Raises StoreError."""
+        self._configuration, self._runtime = configuration, runtime
+        try:
+            runs = store.runs()
+        except StoreError:  # the comparison with the earlier runs reports the damaged record
+            runs = list(filter(None, [store.latest_run()]))
+        official = select_official(runs)
+        self._is_team_store = bool(official) or _is_team_place(store.objects.name, configuration)
+        self._last = runs[-1].provenance if runs else None
+        commits = [commit for run in official if (commit := read_checkout(run).revision)]
+        # GitHub is read only once, at the start, because a push during a long audit must not discard its run.
+        self._known = KnownCommits(commits, functools.cache(self._read_heads))
+
+    def decide(self, evidence: Evidence | None = None) -> tuple[Provenance, Objection | None]:
+        """Return who or what runs this audit, and why it must not change the store. With the evidence, the decision
+        also covers the audited files."""
+        audited = describe_audit(self._configuration, evidence)
+        provenance, objection = decide_official(audited, self._runtime.responses, self._known)
+        if objection is None or not self._is_team_store:
+            return provenance, None
+        if not objection.is_fault and _is_same_writer(self._last, provenance):
+            hint = f"{objection.hint} If this audit is not meant to be saved, add --no-store."
+            objection = Objection(f"{objection.reason}. The same account or job saved the last run", hint)
+        return provenance, objection
+
+    def _read_heads(self, remote: str, commit: str) -> RecentHeads | None:
+        configuration, runtime = self._configuration, self._runtime
+        if runtime.offline or runtime.is_replay:
+            return None
+        # With a context of its own, a failed request gives the evidence no gap.
+        context = CollectContext(configuration.root, runtime.time(), configuration.scope)
+        servers = (task.options for task in create_tasks(configuration) if task.name == "github")
+        return next(filter(None, (read_recent_heads(server, context, remote, commit) for server in servers)), None)
+
+
+def _is_team_place(place: str, configuration: Configuration) -> bool:
+    """Return whether a store is that of `store.place` or of the generated workflow. Raises StoreError."""
+    configured = lookup.configured_store(configuration, None)
     if configured is not None and absolute_location(configured.place).rstrip("/") == absolute_location(place):
         return True
-    if ci_environment.is_runs_artifact(place):
-        return True
-    try:
-        runs = store.runs()
-    except StoreError:  # the comparison with the earlier runs reports the damaged record
-        runs = list(filter(None, [store.latest_run()]))
-    return bool(select_official(runs))
+    return ci_environment.is_runs_artifact(place)
+
+
+def _is_same_writer(earlier: Provenance | None, current: Provenance) -> bool:
+    """Return whether two audits have the same schedule, or the same account of a machine, as those of a cron job do."""
+    if earlier is None:
+        return False
+    if ci_environment.is_scheduled_job():  # a schedule can keep a branch that is no longer the default one
+        return is_same_reader(earlier, current)
+    # In a CI system, `person` is a login there, and the jobs of all branches share one account.
+    first, second = (each.account if each.system else each.person for each in (earlier, current))
+    return bool(first) and first == second
 
 
 def is_unmerged_bucket(place: str, configuration: Configuration) -> bool:

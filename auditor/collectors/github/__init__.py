@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from auditor.collectors.github.diagnostics.summary import RequestSummary
     from auditor.collectors.github.writing import GithubWriter
     from auditor.model.readings import Interruption, Reading, Wanted
+    from auditor.readers.git.checkout import RecentHeads
 
 REPOSITORY_KINDS = (
     "hosted_repository",
@@ -193,6 +194,13 @@ def read_changes(config: Config, context: CollectContext, wanted: Wanted) -> Ite
     from auditor.collectors.github import register
 
     yield from register.read(config, context, wanted)
+
+
+def read_recent_heads(config: Config, context: CollectContext, remote: str, commit: str) -> RecentHeads | None:
+    """Return the heads of a default branch since this job started. None if the server does not show them."""
+    from auditor.collectors.github import heads
+
+    return heads.read(config, context, remote, commit)
 
 
 def open_attestations(config: Config, context: CollectContext) -> AttestationReader:

@@ -3,12 +3,21 @@
 import os
 import re
 from pathlib import Path
+from typing import NamedTuple
 
 from auditor.model.evidence import Checkout
 from auditor.readers.git.repository import git_info, git_root, open_references
 from auditor.readers.text.files import Unreadable
 
 _USUAL_BRANCH = re.compile(r"[A-Za-z0-9._/+@-]{0,244}")
+
+
+class RecentHeads(NamedTuple):
+    """The default branch of a repository, according to its server."""
+
+    branch: str
+    commits: list[str]
+    """Each commit that has been its head since this job started, the latest first."""
 
 
 def find_checkout(folder: Path) -> Checkout | None:

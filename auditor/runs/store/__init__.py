@@ -149,6 +149,11 @@ class Store:
 
             raise self.error(*NO_CONDITIONAL_WRITES)
 
+    def rename(self, organization: str) -> None:
+        """Change the organization of a store that has no runs. Raises StoreError."""
+        self.objects.replace(FILE, _encode_record(StoreFile(organization=organization)))
+        self.organization = organization
+
     def check_owner(self, organization: str) -> None:
         """Raise StoreError if the store belongs to another organization."""
         if self.organization.lower() not in {"", organization.lower()}:

@@ -1,13 +1,14 @@
 """Decide whether a run is *official*, and record who or what writes it.
 
-A run is official if a job audits the default branch, outside a pull request, and no audited file is changed, added or
-deleted. Other audits can have any files and any `auditor.yaml`, so only official runs may change the team's store.
+A run is official if a named job audits the head of the default branch, outside a pull request, and no audited file is
+changed, added or deleted. Other audits can have any files and any `auditor.yaml`, so only official runs may change the
+team's store.
 """
 
 import hashlib
 import os
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import closing, suppress
 from pathlib import Path
 from typing import NamedTuple
@@ -16,9 +17,10 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from auditor.analysis.scope.declared import matches_any
-from auditor.model.run import Provenance, Run
+from auditor.model.evidence import Checkout
+from auditor.model.run import UNNAMED_CI, Provenance, Run
 from auditor.readers.ci_environment import Trigger, find_provenance, find_trigger, remove_run_number
-from auditor.readers.git.checkout import find_branch, find_default_branch
+from auditor.readers.git.checkout import RecentHeads, find_branch, find_default_branch
 from auditor.readers.git.commits import Commits
 from auditor.readers.git.repository import git_info
 from auditor.readers.git.uncommitted import Uncommitted, list_uncommitted
@@ -39,31 +41,50 @@ class Audited(NamedTuple):
     """Patterns for the branches that count like the default branch in other clones."""
 
 
+class KnownCommits(NamedTuple):
+    """What others know about the default branch. A clone that was not pulled cannot show that it is outdated."""
+
+    audited: Sequence[str] = ()
+    """The commits of the store's official runs, the latest last."""
+    read_heads: Callable[[str, str], RecentHeads | None] = lambda *_: None
+    """Reads GitHub for the remote and the commit of a checkout. Returns None if GitHub is not read, or has no answer."""
+
+
 class Objection(NamedTuple):
     """Why a run is not official."""
 
     reason: str
     """A clause that follows "because"."""
     hint: str = ""
-    is_fault: bool = False
-    """Whether the job seems meant to be official. It must then fail, or no one notices that its runs are missing."""
+    is_fault: bool = True
+    """Whether the audit seems meant to be saved. It must then fail, or no one notices that its runs are missing."""
 
 
 _NO_JOB = Objection(
     "only a job on the default branch saves runs there",
     "To keep your own runs, add `--store` with a new folder. In a cron job, set AUDITOR_JOB_NAME.",
+    is_fault=False,
 )
+_UNNAMED_JOB = Objection(
+    "the variable CI does not name a job",
+    "In the job that audits the default branch, set AUDITOR_JOB_NAME. Anywhere else, unset CI or add --no-store.",
+)
+_NOTHING_KNOWN = KnownCommits()
 
 
-def decide_official(audited: Audited, answers: ResponseStore | None = None) -> tuple[Provenance, Objection | None]:
+def decide_official(
+    audited: Audited, answers: ResponseStore | None = None, known: KnownCommits = _NOTHING_KNOWN
+) -> tuple[Provenance, Objection | None]:
     """Return the provenance of a run of this process, and why it is not official."""
     provenance = find_reader(answers)
     uncommitted = list(list_uncommitted(audited.root, [*audited.rules, *audited.files]))
     objection: Objection | None = _NO_JOB
-    if provenance.system:
+    if provenance.system == UNNAMED_CI:
+        objection = _UNNAMED_JOB
+    elif provenance.system:
         trigger = find_trigger()
         objection = (
-            _object_to_branch(audited.root, trigger)
+            _object_to_branch(audited.root, trigger, known)
             or _object_to_files(uncommitted, audited.rules, trigger)
             or _object_to_other_clones(audited)
         )
@@ -71,42 +92,74 @@ def decide_official(audited: Audited, answers: ResponseStore | None = None) -> t
     return replace(provenance, uncommitted=has_uncommitted, official=objection is None), objection
 
 
-def _object_to_branch(root: Path, trigger: Trigger) -> Objection | None:
-    """Return why a job does not audit the default branch. A folder outside of Git has no other branch."""
+def _object_to_branch(root: Path, trigger: Trigger, known: KnownCommits) -> Objection | None:
+    """Return why a job does not audit the head of the default branch. A folder outside of Git has no other branch."""
     if trigger.is_pull_request:
-        return Objection("the job runs for a pull request")
+        return Objection("the job runs for a pull request", is_fault=False)
     if objection := _object_to_ref(trigger.ref, trigger.default_branch):
         return objection
     if (top := git_root(root)) is None:
         return None
     try:
-        with closing(Commits(top)) as commits:
-            head = commits.resolve("HEAD")
-    except Unreadable as error:  # such as a newer format of Git, in which only the CI system can name the branch
-        return None if trigger.is_default_branch else Objection(error.reason, error.hint, is_fault=True)
-    if trigger.is_default_branch and head == trigger.commit:  # the branch can have moved since the job started
-        return None
-    try:
-        return _object_to_commit(top, head, trigger)
+        head, checked_out = _read_head(top, trigger)
+        hosted = known.read_heads(git_info(top).remote or "", head)
+        if hosted is not None:
+            branch, is_head = hosted.branch, head in hosted.commits
+        elif trigger.is_default_branch and head == trigger.commit:  # the branch can have moved since the job started
+            branch, is_head = trigger.default_branch, True
+        else:
+            branch, latest = _find_fetched_head(top, trigger)
+            is_head = head == latest
     except Unreadable as error:
-        return Objection(error.reason, error.hint, is_fault=not trigger.is_default_branch)
+        return Objection(error.reason, error.hint)
+    if objection := _object_to_ref(trigger.ref, trigger.default_branch or branch):
+        return objection
+    if is_head and not _is_behind_last_run(top, head, known.audited, hosted):
+        return None
+    reason = f"the checkout is not at the latest commit of the default branch `{branch}`"
+    if is_head:
+        reason = f"the last official run has audited a later commit of the default branch `{branch}`"
+    hint = f"Start a new job, or run `git fetch && git checkout --detach origin/{branch}` before the audit."
+    # If the CI system names no branch, the checkout shows whether the job is meant for another one.
+    is_for_default = bool(trigger.ref) or checked_out in {"", branch, git_info(top).branch}
+    return Objection(reason, hint, is_fault=is_for_default)
 
 
 def _object_to_ref(ref: str, default_branch: str) -> Objection | None:
     if ref and default_branch and ref != default_branch:
-        return Objection(f"the job runs for `{ref}`, and not for the default branch `{default_branch}`")
+        return Objection(f"the job runs for `{ref}`, and not for the default branch `{default_branch}`", is_fault=False)
     return None
 
 
-def _object_to_commit(top: Path, head: str, trigger: Trigger) -> Objection | None:
-    """Return why a work tree does not have the commit of the default branch. Raises Unreadable."""
-    branch = trigger.default_branch
-    if not branch or not (latest := find_branch(top, branch)):
-        branch, latest = find_default_branch(top)
-    if head != latest:
-        hint = f"In the job, run `git checkout --detach origin/{branch}` before the audit."
-        return Objection(f"the checkout is not at the latest commit of the default branch `{branch}`", hint)
-    return None if trigger.default_branch else _object_to_ref(trigger.ref, branch)
+def _read_head(top: Path, trigger: Trigger) -> tuple[str, str]:
+    """Return the commit and the branch of a work tree. The branch is empty if it is detached. Raises Unreadable."""
+    try:
+        with closing(Commits(top)) as commits:
+            return commits.resolve("HEAD"), commits.current_branch()
+    except Unreadable:
+        if not trigger.is_default_branch:
+            raise
+        return trigger.commit, trigger.ref  # such as a newer format of Git, in which only the CI system can name them
+
+
+def _find_fetched_head(top: Path, trigger: Trigger) -> tuple[str, str]:
+    """Return the name of the default branch, and its commit as of the last fetch. Raises Unreadable."""
+    if trigger.default_branch and (latest := find_branch(top, trigger.default_branch)):
+        return trigger.default_branch, latest
+    return find_default_branch(top)
+
+
+def _is_behind_last_run(top: Path, head: str, audited: Sequence[str], hosted: RecentHeads | None) -> bool:
+    """Return whether a commit is a known ancestor of that of the last official run."""
+    if not audited or head == audited[-1]:
+        return False
+    if hosted is not None:  # only the server shows that the branch was reset to an earlier commit
+        return audited[-1] in hosted.commits[: hosted.commits.index(head)]
+    if head in audited:  # an outdated or shallow clone lacks the later commits
+        return True
+    with suppress(Unreadable), closing(Commits(top)) as commits:
+        return head in commits.merge_bases(head, audited[-1])
+    return False
 
 
 def _object_to_files(uncommitted: Iterable[Uncommitted], rules: Iterable[Path], trigger: Trigger) -> Objection | None:
@@ -116,14 +169,14 @@ def _object_to_files(uncommitted: Iterable[Uncommitted], rules: Iterable[Path], 
     for path, state in uncommitted:
         name = os.path.relpath(path)
         if state == "unreadable" and not trigger.is_default_branch:  # a CI system starts with a new checkout
-            return Objection(f"the files in `{name}` cannot be compared with Git", "Clone it again.", is_fault=True)
+            return Objection(f"the files in `{name}` cannot be compared with Git", "Clone it again.")
         if state in {"added", "ignored"} and path in rule_files:
-            return Objection(f"`{name}` was added without a commit", "Commit or delete this file.", is_fault=True)
+            return Objection(f"`{name}` was added without a commit", "Commit or delete this file.")
         if state == "added":
             hint = "Commit this file. If the job creates it, add it to `.gitignore`."
-            return Objection(f"`{name}` was added without a commit", hint, is_fault=True)
+            return Objection(f"`{name}` was added without a commit", hint)
         if state in {"changed", "deleted"}:
-            return Objection(f"`{name}` was {state} without a commit", "Commit or restore this file.", is_fault=True)
+            return Objection(f"`{name}` was {state} without a commit", "Commit or restore this file.")
     return None
 
 
@@ -136,21 +189,22 @@ def _object_to_other_clones(audited: Audited) -> Objection | None:
             branch, default = commits.current_branch(), git_info(top).branch
             if default and branch not in {"", default} and not matches_any(audited.production_branches, branch):
                 reason = f"`{os.path.relpath(top)}` is on the branch `{branch}`, and not on `{default}`"
-                return Objection(reason, "Switch it, or add the branch to `scope.production.branches`.", is_fault=True)
+                return Objection(reason, "Switch it, or add the branch to `scope.production.branches`.")
     return None
 
 
-def select_official(runs: Sequence[Run]) -> list[Run]:
+def select_official(runs: Sequence[Run], default_branches: Collection[str] = ()) -> list[Run]:
     """Return the official ones of all runs of a store.
 
-    A record can lack this, and the name of the default branch. Its job then counts as
-    official if they audited committed files on the branch that the store's jobs usually audit.
+    A record can lack this, and the name of the default branch. Its job then counts as official if it audited committed
+    files on the branch that the store's jobs usually audit, or on one of `default_branches`.
     """
     jobs = [(run, run.provenance) for run in runs if run.provenance is not None and run.provenance.system]
     unattended = [run for run, job in jobs if not job.person and job.official is UNSET]
-    usual = {_read_branch(run) for run, job in jobs if job.official is True}
+    usual = {read_checkout(run).branch for run, job in jobs if job.official is True}
+    usual.update(default_branches)
     if branches := Counter(
-        _read_branch(run) for run in unattended or [run for run, job in jobs if job.official is UNSET]
+        read_checkout(run).branch for run in unattended or [run for run, job in jobs if job.official is UNSET]
     ):
         usual.add(branches.most_common(1)[0][0])
 
@@ -161,36 +215,37 @@ def select_official(runs: Sequence[Run]) -> list[Run]:
             job.system == "GitHub Actions" and not job.person
         ):  # a schedule, which gets a new checkout of the default branch
             return True
-        branch = _read_branch(run)
+        branch = read_checkout(run).branch
         may_be_pull_request = branch == "" and job.person != ""
         return branch in usual and not may_be_pull_request and not job.uncommitted
 
     return [run for run, job in jobs if is_official(run, job)]
 
 
-def find_stray_runs(runs: Sequence[Run]) -> set[int]:
+def find_stray_runs(runs: Sequence[Run], default_branches: Collection[str] = ()) -> set[int]:
     """Return the numbers of the runs that can show files that were never merged, in a store with official runs.
 
     Before its first official run, a store can have been that of a cron job without a name. Such runs count, unless they
-    had uncommitted files, or audited another branch than the official runs.
+    had uncommitted files, or audited another branch than the official runs and `default_branches`.
     """
-    official = select_official(runs)
+    official = select_official(runs, default_branches)
     if not official:
         return set()
-    branches = {_read_branch(run) for run in official} - {""}
+    branches = {read_checkout(run).branch for run in official} - {""}
 
     def is_doubtful(run: Run) -> bool:
-        has_other_branch = bool(branches) and _read_branch(run) not in {"", *branches}
+        has_other_branch = bool(branches) and read_checkout(run).branch not in {"", *branches, *default_branches}
         is_edited = run.provenance is not None and bool(run.provenance.uncommitted)
         return run.number > official[0].number or has_other_branch or is_edited
 
     return {run.number for run in runs if is_doubtful(run)} - {run.number for run in official}
 
 
-def _read_branch(run: Run) -> str:
-    """Return the branch that a run has audited. It is empty for the detached commit of a pull request."""
-    checkout = run.report.head.get("checkout")
-    return str(checkout.get("branch", "")) if isinstance(checkout, dict) else ""
+def read_checkout(run: Run) -> Checkout:
+    """Return what a run has audited. Its values are empty outside of Git, and its branch for a detached commit."""
+    recorded = run.report.head.get("checkout")
+    values = recorded if isinstance(recorded, dict) else {}
+    return Checkout(**{name: str(values.get(name, "")) for name in ("uri", "revision", "branch")})
 
 
 def find_reader(answers: ResponseStore | None) -> Provenance:

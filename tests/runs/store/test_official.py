@@ -5,7 +5,7 @@ import os
 import pytest
 
 from auditor.model.run import Document, Provenance, Run
-from auditor.runs.store.origin import Audited, decide_official, find_stray_runs, select_official
+from auditor.runs.store.origin import Audited, KnownCommits, decide_official, find_stray_runs, select_official
 from tests.releases import runner
 
 CRON = {"AUDITOR_JOB_NAME": "nightly"}
@@ -38,10 +38,12 @@ def clone(tmp_path):
 def find_reason(monkeypatch):
     """Return a function that returns why an audit of all YAML files in a folder is not official, or ""."""
 
-    def find(folder, variables, rules=()):
+    def find(folder, variables, rules=(), earlier=()):
+        audited = Audited(folder, rules, list(folder.rglob("*.yaml")), ["release/*"])
         with monkeypatch.context() as patch:
+            patch.setattr(os, "isatty", lambda _: False)
             patch.setattr(os, "environ", variables)
-            provenance, objection = decide_official(Audited(folder, rules, list(folder.rglob("*.yaml")), ["release/*"]))
+            provenance, objection = decide_official(audited, known=KnownCommits(earlier))
         assert provenance.official == (objection is None)
         return objection.reason if objection else ""
 
@@ -52,6 +54,8 @@ def find_reason(monkeypatch):
     ("variables", "reason"),
     [
         ({"LOGNAME": "ada"}, "only a job on the default branch saves runs there"),
+        ({"CI": "true"}, "the variable CI does not name a job"),
+        ({"CI": "true", "KUBERNETES_SERVICE_HOST": "kubernetes.invalid"}, ""),
         (CRON, ""),
         (GOCDNEXT, ""),
         (GOCDNEXT | {"CI_PULL_REQUEST_KEY": "9"}, "the job runs for a pull request"),
@@ -95,6 +99,23 @@ def test_job_that_checks_out_another_commit_is_not_official(clone, find_reason):
 def test_workflow_stays_official_if_the_default_branch_has_moved_on(clone, find_reason):
     runner.git(clone, "update-ref", "refs/remotes/origin/main", "origin/fix")
     assert find_reason(clone, runner.start_job(clone, clone.parent, 1)) == ""
+
+
+def test_commit_must_not_be_a_known_ancestor_of_the_last_official_one(clone, find_reason):
+    head, child, unknown = (
+        runner.git(clone, "rev-parse", "HEAD"),
+        runner.git(clone, "rev-parse", "origin/fix"),
+        "1" * 40,
+    )
+    stores = ([child], [head, unknown], [unknown], [child, head])
+    assert [find_reason(clone, CRON, earlier=commits) == "" for commits in stores] == [False, False, True, True]
+
+
+@pytest.mark.parametrize(("switch", "is_fault"), [("--detach origin/fix", True), ("fix", False)])
+def test_job_with_another_commit_fails_unless_it_is_for_another_branch(clone, monkeypatch, switch, is_fault):
+    runner.git(clone, "switch", *switch.split())
+    monkeypatch.setattr(os, "environ", CRON)
+    assert decide_official(Audited(clone))[1].is_fault == is_fault
 
 
 def test_clone_of_only_another_branch_is_not_official(clone, find_reason):
