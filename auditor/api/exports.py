@@ -37,6 +37,7 @@ from auditor.runs.register import has_register, register_settings
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store.configuration import configuration_files
 from auditor.runs.store.origin import find_stray_runs
+from auditor.runs.store.renamed_branches import list_default_branches
 from auditor.version import full_version
 from auditor.words import inflect, plural
 
@@ -151,7 +152,7 @@ def _pack(
     company = [replace(own, text="") if request.pseudonyms else own for own in settings.company_controls]
     with tempfile.TemporaryDirectory(prefix="auditor-export-") as folder:
         if request.pseudonyms:  # the copy lacks the earlier runs, which show that a run does not count
-            strays = find_stray_runs(all_runs)
+            strays = find_stray_runs(all_runs, list_default_branches(store, complete))
             complete = [run for run in complete if run.number not in strays]
         if request.pseudonyms and complete:
             files[ORIGINALS] = list_original_records(store, complete)

@@ -49,6 +49,7 @@ from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_ru
 from auditor.runs.history.timeline import Timeline, create_timeline, run_reference
 from auditor.runs.store import Store
 from auditor.runs.store.origin import find_stray_runs
+from auditor.runs.store.renamed_branches import list_default_branches
 
 
 class Options(Struct, frozen=True, kw_only=True):
@@ -78,6 +79,9 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     """Return the evidence from the runs of the period. Raises StoreError."""
     all_runs = store.runs()
     strays = find_stray_runs(all_runs)
+    # Bundles of earlier releases left out the runs from before a renamed default branch, and must give the same rows.
+    if not options.version.startswith(("0.", "1.", "2.")):
+        strays = find_stray_runs(all_runs, list_default_branches(store, (run for run in runs if run.number in strays)))
     unofficial = [run.number for run in runs if run.number in strays]
     runs, all_runs = ([run for run in some if run.number not in strays] for some in (runs, all_runs))
     assessment = replace(_assess_runs(store, runs, options), unofficial=unofficial)
