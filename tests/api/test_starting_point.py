@@ -59,7 +59,7 @@ def test_job_is_identified_without_its_run_number_or_pod_suffix(first, second, o
 
 def test_variable_names_the_job_of_another_scheduler(monkeypatch):
     monkeypatch.setattr(os, "environ", {"AUDITOR_JOB_NAME": "nightly", "LOGNAME": "ana"})
-    assert find_provenance() == Provenance(system="another scheduler", job="nightly")
+    assert find_provenance() == Provenance(system="another scheduler", job="nightly", account="ana")
 
 
 @pytest.mark.parametrize(

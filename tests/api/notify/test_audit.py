@@ -186,6 +186,6 @@ def test_store_with_a_similar_path_is_found(tmp_path, typo):
 def test_control_with_an_error_is_sent_in_each_run():
     """Unlike a finding, it is also sent if the previous run had it."""
     report = minimal.make([gate("error")])
-    runs = Runs(None, StoreSettings(place="runs"), None, Runtime(), Provenance(), None)
+    runs = Runs(None, StoreSettings(place="runs"), None, Runtime(), None, Provenance(), None)
     (event,) = events.find_events(runs, report, SimpleNamespace(schedule={}), [])
     assert (event.effect, event.headline) == ("audit failed", "1 control could not be evaluated")

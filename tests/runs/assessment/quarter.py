@@ -105,7 +105,7 @@ def create_store(folder: Path, count: int = RUNS) -> Store:
         read = evidence(number)
         store = Store(settings.place)
         earlier = store.runs()
-        runs = Runs(store, settings, earlier[-1] if earlier else None, Runtime(), Provenance(), None)
+        runs = Runs(store, settings, earlier[-1] if earlier else None, Runtime(), None, Provenance(), None)
         runs.save(evaluation.evaluate(read, library), read, library)
     return Store(settings.place)
 

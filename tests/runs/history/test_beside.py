@@ -23,7 +23,7 @@ def test_unreadable_runs_do_not_stop_the_audit(tmp_path, caplog, lost):
     if lost == "contents":
         shutil.rmtree(tmp_path / "runs/contents")
     report = minimal.make([gate("fail")])
-    runs = Runs(kept.store, StoreSettings(place="runs"), kept.store.runs()[-1], Runtime(), Provenance(), None)
+    runs = Runs(kept.store, StoreSettings(place="runs"), kept.store.runs()[-1], Runtime(), None, Provenance(), None)
     assert runs.with_earlier_runs(report, auditing.demo(), auditing.library()) == (report, None)
     assert "The report does not include earlier runs" in caplog.text
 

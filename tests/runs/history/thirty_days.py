@@ -85,7 +85,7 @@ def audit(folder: Path, as_of: str, loaded: evaluation.LoadedPolicies) -> Report
     assert configuration.store is not None
     store = Store(str(folder / configuration.store.place))
     runs = Runs(
-        store, configuration.store, next(reversed(store.runs()), None), Runtime(as_of=as_of), Provenance(), None
+        store, configuration.store, next(reversed(store.runs()), None), Runtime(as_of=as_of), None, Provenance(), None
     )
     evidence = collect.collect(runs.with_previous_schedule(configuration), library, as_of=as_of)
     report, _ = runs.with_earlier_runs(evaluation.evaluate(evidence, library, loaded=loaded), evidence, library)
