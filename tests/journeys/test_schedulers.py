@@ -4,9 +4,10 @@ import pytest
 
 from tests.helpers.repositories import git
 from tests.journeys import journey
+from tests.journeys.team import Team
 from tests.journeys.terminal import Terminal
-from tests.journeys.test_vercel import TEAM
 
+TEAM = Team("vercel", "acme/site", "team")
 CRON = {"AUDITOR_JOB_NAME": "nightly", "LOGNAME": "audit"}
 GOCDNEXT = {"CI": "true", "GOCDNEXT": "true", "CI_JOB_NAME": "auditor", "CI_BRANCH": "main", "CI_CAUSE": "cron"}
 

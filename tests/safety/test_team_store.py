@@ -144,8 +144,9 @@ def test_pseudonyms_hide_the_account_of_a_cron_job(team):
     team.audit("--offline", LOGNAME="zoe-cron", AUDITOR_JOB_NAME="nightly")
     team.export("runs", "--pseudonyms")
     shutil.unpack_archive(team.home / "evidence.zip", team.home / "bundle")
-    records = [(folder / "runs/00000001.json").read_text() for folder in (team.store, team.home / "bundle/store")]
-    assert ["zoe-cron" in record for record in records] == [True, False]
+    assert "zoe-cron" in (team.store / "runs/00000001.json").read_text()
+    files = [path for path in (team.home / "bundle").rglob("*") if path.is_file()]
+    assert [path for path in files if b"zoe-cron" in path.read_bytes()] == []
 
 
 def test_merged_keep_deletes_the_expired_month(team):

@@ -1,15 +1,15 @@
 """The cache in a run store."""
 
+from types import SimpleNamespace
+
 import pytest
-from msgspec.structs import replace
 
 from auditor.errors import StoreError
 from auditor.runs.store import Store
 from auditor.runs.store.cache import StoreCache
 from auditor.runs.store.folder import Folder
-from tests.runs.store.test_official import NAMED, create_runs
 
-FIRST, SECOND = create_runs((NAMED, "main"), (NAMED, "main"))
+FIRST, SECOND = SimpleNamespace(number=1, writer="a"), SimpleNamespace(number=2, writer="b")
 
 
 @pytest.fixture
@@ -30,7 +30,7 @@ def read(store, last=FIRST, secret=b"token"):
 def test_only_the_next_run_with_the_same_credentials_reads_an_object(store):
     write(store, b"old")
     write(store, b"data")
-    of_other_store = replace(FIRST, writer="another")
+    of_other_store = SimpleNamespace(number=1, writer="c")
     assert read(store) == b"data"
     assert [read(store, secret=b"other"), read(store, SECOND), read(store, of_other_store), read(store, None)] == [
         None
