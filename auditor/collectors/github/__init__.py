@@ -28,6 +28,7 @@ if TYPE_CHECKING:
     from auditor.collectors.github.diagnostics.summary import RequestSummary
     from auditor.collectors.github.writing import GithubWriter
     from auditor.model.readings import Interruption, Reading, Wanted
+    from auditor.readers.git.checkout import RecentHeads
 
 REPOSITORY_KINDS = (
     "hosted_repository",
@@ -195,6 +196,13 @@ def read_changes(config: Config, context: CollectContext, wanted: Wanted) -> Ite
     yield from register.read(config, context, wanted)
 
 
+def read_recent_heads(config: Config, context: CollectContext, remote: str, commit: str) -> RecentHeads | None:
+    """Return the heads of a default branch since this job started. None if the server does not show them."""
+    from auditor.collectors.github import heads
+
+    return heads.read(config, context, remote, commit)
+
+
 def open_attestations(config: Config, context: CollectContext) -> AttestationReader:
     """Return a reader for the attestations that GitHub stores for images."""
     from auditor.collectors.github.attestations import Attestations
@@ -317,6 +325,13 @@ def without_credentials() -> str:
     if is_set(*TOKENS, APP, KEY):
         return ""
     return f"GitHub: no token is set, so only public data can be read. Set {TOKENS[0]}, or {APP} and {KEY}."
+
+
+def read_stored_secrets() -> bytes:
+    """Return the credentials that do not change with each run, as material for a key. Empty if there are none."""
+    from auditor.collectors.github.credentials import auth
+
+    return auth.read_stored_secrets()
 
 
 def sender(owner: str) -> GithubWriter:

@@ -50,6 +50,7 @@ from auditor.runs.history.reading import Reader, RunEntry, StoredResult, load_ru
 from auditor.runs.history.timeline import Timeline, create_timeline, run_reference
 from auditor.runs.store import Store
 from auditor.runs.store.origin import find_stray_runs
+from auditor.runs.store.renamed_branches import list_default_branches
 
 
 class Options(Struct, frozen=True, kw_only=True):
@@ -83,7 +84,7 @@ class Options(Struct, frozen=True, kw_only=True):
 def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     """Return the evidence from the runs of the period. Raises StoreError."""
     all_runs = store.runs()
-    strays = set() if "official_runs" in options.layout.lacks else find_stray_runs(all_runs)
+    strays = _find_strays(store, options.layout)
     unofficial = [run.number for run in runs if run.number in strays]
     runs, all_runs = ([run for run in some if run.number not in strays] for some in (runs, all_runs))
     assessment = replace(_assess_runs(store, runs, options), unofficial=unofficial)
@@ -93,6 +94,17 @@ def assess(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
     if options.register is not None:
         assessment = changes.add_register(assessment, options.register, options.responses)
     return assessment if "ranked_numbers" in options.layout.lacks else findings.renumber(assessment)
+
+
+def _find_strays(store: Store, layout: Layout) -> set[int]:
+    """Return the numbers of the runs that do not count, because they can show files that were never merged."""
+    if "official_runs" in layout.lacks:
+        return set()
+    runs = store.runs()
+    strays = find_stray_runs(runs)
+    if "renamed_branches" in layout.lacks:
+        return strays
+    return find_stray_runs(runs, list_default_branches(store, (run for run in runs if run.number in strays)))
 
 
 def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessment:
