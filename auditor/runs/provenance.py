@@ -10,6 +10,7 @@ from msgspec.structs import replace
 
 from auditor.model.run import Provenance, Run, RunOrigin, Timing
 from auditor.readers.text.times import seconds_between
+from auditor.readers.timestamp_algorithms import has_weak_algorithm
 from auditor.runs.store import Store, record_path
 from auditor.runs.store.timestamps import TIMESTAMPS, read_time, timestamp_path
 
@@ -88,7 +89,8 @@ def _read_timestamps(store: Store, numbers: Sequence[int]) -> dict[int, str]:
     times = {}
     for number, record in zip(stamps, store.objects.read_all(map(record_path, stamps)), strict=True):
         with suppress(ValueError):  # `auditor verify` and `auditor store verify` report it
-            times[number] = read_time(stamps[number], record or b"")
+            if not has_weak_algorithm(stamps[number]):
+                times[number] = read_time(stamps[number], record or b"")
     return times
 
 

@@ -14,6 +14,7 @@ from auditor.readers.der import DerValue, InvalidDer
 from auditor.readers.oci.certificates import is_issued_by, load_certificate
 from auditor.readers.oci.strict_json import InvalidContent, UnsupportedContent
 from auditor.readers.oci.trusted_root import Authority, TrustedRoot
+from auditor.readers.timestamp_algorithms import WEAK, has_weak_algorithm
 
 _SEQUENCE, _SET, _OCTETS, _OID, _CONTEXT_0 = 0x30, 0x31, 0x04, 0x06, 0xA0
 _TIME = 0x18
@@ -33,6 +34,8 @@ def verify_timestamp(stamp: bytes, signature: bytes, root: TrustedRoot) -> datet
     root created it.
     """
     try:
+        if has_weak_algorithm(stamp):
+            raise UnsupportedContent(f"its timestamp {WEAK}")
         return _verify(stamp, signature, root)
     except InvalidDer:
         raise InvalidContent("its timestamp is invalid") from None

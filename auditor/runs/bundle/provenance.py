@@ -11,6 +11,7 @@ from auditor.model.bundle import Check
 from auditor.model.record import group_by
 from auditor.model.run import Run, RunOrigin
 from auditor.readers.text.times import parse_time
+from auditor.readers.timestamp_algorithms import has_weak_algorithm
 from auditor.runs.bundle import timestamp
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.provenance import MAX_DELAY, NOT_RECORDED, compare_times, describe_all, describe_delay
@@ -78,14 +79,17 @@ def _read_timestamps(store: Store, last: int, authorities: bytes, timestamps: ti
         number = numbers[path]
         stamp, record = store.objects.read(path) or b"", store.objects.read(record_path(number)) or b""
         try:
-            times[number] = read_time(stamp, record)
+            time = read_time(stamp, record)
+            if has_weak_algorithm(stamp, authorities):
+                continue  # the store never changes, so this timestamp must not invalidate each later bundle
         except ValueError as error:
             raise InvalidBundle(
                 f"Run {number}: its timestamp {error}.",
                 hint="The timestamp was exchanged, or this run or an earlier one was changed afterwards.",
             ) from None
         if authorities:
-            _verify_signature(number, stamp, record, authorities, times[number], timestamps)
+            _verify_signature(number, stamp, record, authorities, time, timestamps)
+        times[number] = time
     return times
 
 
@@ -180,7 +184,7 @@ def _find_unproven(origins: Sequence[RunOrigin], existed: Mapping[int, str]) -> 
 
 def _describe_timestamps(origins: Sequence[RunOrigin], existed: Mapping[int, str]) -> Iterator[str]:
     """Yield the runs that have a timestamp, and those that only the timestamp of a later run covers."""
-    if stamped := [origin for origin in origins if origin.timestamp]:
+    if stamped := [origin for origin in origins if origin.timestamp and origin.number in existed]:
         yield f"independent timestamp: {_format_numbers(stamped)}"
     if others := [origin for origin in origins if not origin.timestamp and origin.number in existed]:
         yield f"covered only by the timestamp of a later run: {_format_numbers(others)}"

@@ -12,11 +12,16 @@ from msgspec import Struct
 from auditor.errors import BundleError
 from auditor.model.run import Run
 from auditor.readers.text.times import format_time
+from auditor.readers.timestamp_algorithms import WEAK, has_weak_algorithm
 from auditor.runs.bundle.archive import InvalidBundle
 from auditor.runs.store import VERIFY_HINT, Store, record_path
 from auditor.runs.store.timestamps import read_time, sort_certificates, timestamp_path
 
 SHA256 = "2.16.840.1.101.3.4.2.1"
+
+
+class WeakTimestamp(InvalidBundle):
+    """A timestamp that proves nothing because of its algorithms, although nobody may have changed it."""
 
 
 class Timestamp(Struct, frozen=True):
@@ -77,6 +82,8 @@ def request_timestamp(data: bytes, address: str, setting: str = "--timestamp-url
                 "Try again, or use another URL.",
             )
         verify_timestamp(response.body, data, b"")
+    except WeakTimestamp:
+        raise BundleError(f"{setting}: the timestamp of this authority {WEAK}", "Use another URL.") from None
     except (ValueError, InvalidBundle) as error:
         raise BundleError(f"{setting}: the response is not a valid timestamp: {error}", "Use another URL.") from None
     return response.body
@@ -133,6 +140,10 @@ def verify_timestamp(stamp: bytes, data: bytes, authorities: bytes, timestamps: 
     except ValueError:
         raise BundleError("--timestamp-ca: the file contains no certificates in PEM format") from None
     try:
+        if has_weak_algorithm(stamp, authorities):
+            raise WeakTimestamp(
+                f"The timestamp {WEAK}.", hint="Ask for a bundle with a timestamp of another authority."
+            )
         stated = timestamps.read(sort_certificates(stamp))
         moment = format_time(stated.time)
     except ValueError as error:
