@@ -350,9 +350,14 @@ class _BundleChecks:
                 hint="To add a timestamp, use `auditor export --timestamp-url URL`.",
             )
         stamped_file = SIGNATURE if SIGNATURE in self._zip.files else MANIFEST
-        moment, authority = timestamp.verify_timestamp(
-            self._zip.content(STAMP), self._zip.content(stamped_file), authorities, self._primitives.timestamps
-        )
+        try:
+            moment, authority = timestamp.verify_timestamp(
+                self._zip.content(STAMP), self._zip.content(stamped_file), authorities, self._primitives.timestamps
+            )
+        except timestamp.WeakTimestamp as error:
+            if authorities:  # --timestamp-ca requires a proof
+                raise
+            return Check.not_proven(name, error.message, hint=error.hint)
         if authorities:
             return Check.proven(name, f"The bundle existed at {moment}, according to {authority}.")
         return Check.not_proven(
