@@ -1,13 +1,13 @@
 """`auditor doctor`: check the installation and the access to sources."""
 
 import platform
-import posixpath
 import re
 import sys
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 import click
+from msgspec.structs import replace
 
 from auditor import collectors, config
 from auditor.analysis.scope.services import has_other_system
@@ -17,15 +17,17 @@ from auditor.api.runtime import Runtime, current_folder
 from auditor.api.store.default_place import default_place
 from auditor.api.store.lookup import has_place
 from auditor.cli import common, options, terminal
-from auditor.collect import archives, runner, settings
+from auditor.collect import archives, collect, runner, settings
 from auditor.collect.defaults import detect_source_lines, with_detected_sources
 from auditor.collect.repositories import find_repositories, repository_at
 from auditor.collect.runner import Task
 from auditor.collect.settings import check_logins
+from auditor.collect.unread_sources import list_unread_sources
 from auditor.collectors import Access, Notice
 from auditor.config import Configuration
 from auditor.errors import AuditorError
 from auditor.evidence.context import CollectContext
+from auditor.installation import local_hints, stored_hint
 from auditor.model.configuration import Scope
 from auditor.model.evidence import can_be_in_files
 from auditor.model.facts.services import DERIVED_KINDS
@@ -33,7 +35,7 @@ from auditor.model.gap import contains_kind
 from auditor.policy import selection
 from auditor.policy.engine import open_engine
 from auditor.policy.library import Library
-from auditor.readers.text import globs, redact
+from auditor.readers.text import redact
 from auditor.readers.text.yaml import parse
 from auditor.reports.common.words import escape_controls
 from auditor.version import full_version
@@ -70,7 +72,8 @@ def command(*, report: bool) -> int:
 
     Lists missing programs, sources and permissions with the controls that need them.
 
-    The exit code is 2 if an audit cannot run or cannot read a configured source.
+    The exit code is 2 if an audit cannot run or cannot read a configured source. With --offline, no server is
+    contacted, so only the files and the installed programs are checked.
     """
     if report:
         return print_report(_describe_installation(), _send_github_requests)
@@ -162,7 +165,7 @@ def _sources(runtime: Runtime) -> Iterator[tuple[str, str]]:
     else:
         yield "✕", _with_hint(config.missing_sources(path))
     yield from tools
-    yield from _missing_paths(run, configuration.root)
+    yield from _unread_files(configuration, library, runtime)
     if not has_place(configuration):
         yield from _register_without_store(configuration)
     else:
@@ -284,12 +287,22 @@ def _unused_pipeline_sources(run: list[Task], scope: Scope) -> set[str]:
     return {f"sources.{name}" for name in systems - configured} if is_deployed else set()
 
 
-def _missing_paths(run: list[Task], root: Path) -> Iterator[tuple[str, str]]:
-    """Yield the paths in auditor.yaml that do not exist."""
-    for task in run:
-        for path in task.collector.paths(task.options):
-            if not globs.find(path, root, recursive=True):
-                yield "✕", f"sources.{task.name}: there is no file or folder {posixpath.normpath(path)}"
+def _unread_files(configuration: Configuration, library: Library, runtime: Runtime) -> Iterator[tuple[str, str]]:
+    """Yield the sources whose files an audit cannot read, such as for a missing path or program."""
+    if not configuration.sources:
+        return
+    # Only the files show which programs they need. `_access` checks the servers with fewer requests than an audit.
+    offline = replace(runtime.responses, offline=True, replay=False)
+    try:
+        evidence = collect(configuration, library, as_of=runtime.time(), answers=offline)
+    except AuditorError as error:
+        yield "✕", _with_hint(error)
+        return
+    for hint in local_hints(gap.hint for gap in evidence.gaps):
+        yield "✕", f"A configured source needs a program that is not installed. {hint}"
+    for source in list_unread_sources(configuration, evidence):
+        if not source.is_server and source.hint != stored_hint(source.name):
+            yield "✕", escape_controls(f"sources.{source.name}: {source.reason} {source.hint}".strip())
 
 
 def _access(task: Task, configuration: Configuration, library: Library, runtime: Runtime) -> Iterator[tuple[str, str]]:
@@ -297,6 +310,9 @@ def _access(task: Task, configuration: Configuration, library: Library, runtime:
     if task.collector.access is None or not task.reads_server:
         return
     answers = runtime.responses
+    if not answers.replay and (missing := [program for program in task.collector.programs() if not program.there]):
+        yield "✕", f"sources.{task.name}: {missing[0].text}"
+        return
     if answers.offline or answers.replay:
         yield "·", f"sources.{task.name}: not checked, because of {'--replay' if answers.replay else '--offline'}"
         return
