@@ -34,11 +34,11 @@ def command(*, path: Path | None, document: Path | None, store: str | None, prob
     People, reasons, dates and comments stay, and the run store does not change. You can repeat the command. Review its
     edits, and commit them together with the new version for your CI.
 
-    The output lists what was changed, and then what needs a person.
+    The output lists what was changed, and then what needs a person. The exit code is 1 while something needs a person.
     """
     with common.open_runtime() as runtime:
         changed, rest = upgrade(path, runtime, report=document, store=store, probe=probe)
     lines = [*changed, "Review the changes, and commit them."] if changed else ["Nothing was changed."]
     lines += ["", *rest] if rest else []
     common.print_document(terminal.encode_for_stdout(f"{line}\n").encode() for line in lines)
-    return 0
+    return 1 if rest else 0

@@ -14,8 +14,11 @@ _STEP = "Write the logins of two current people, or add `NAME: [LOGIN]` to `scop
 def describe_former_people(evidence: Evidence) -> list[str]:
     """Return a line for each such name, with a heading and the next step. Without such a name, return no lines."""
     people, configuration = CurrentPeople.of(evidence), evidence.configuration
-    names = Counter(name for each in configuration.waivers for name in (each.requested_by, each.approved_by))
-    names.update(name for each in configuration.confirmations or () for name in (each.requested_by, each.approved_by))
+    names: Counter[str] = Counter()
+    for entry in (*configuration.waivers, *(configuration.confirmations or ())):
+        # The register still applies an expired waiver whose people have left since, so nobody has to edit it.
+        if entry.expires >= evidence.as_of[:10] or people.find_fault(entry) != "names a leaver":
+            names.update([entry.requested_by, entry.approved_by])
     lines = [
         f"  `{one_line(name)}` {fault}, for {plural(count, 'exception')}"
         for name, count in names.items()
