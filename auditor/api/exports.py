@@ -34,6 +34,7 @@ from auditor.runs.assessment.wording import REGISTER_OMITTED
 from auditor.runs.bundle import deriving, example_key, keyless, register, selection, timestamp, writing
 from auditor.runs.bundle.signing import Sign, public_key, sign_with_command, sign_with_key
 from auditor.runs.register import has_register, register_settings
+from auditor.runs.register.waiver_people import with_valid_people
 from auditor.runs.store import NewRun, Store
 from auditor.runs.store.configuration import configuration_files
 from auditor.runs.store.origin import find_stray_runs
@@ -143,7 +144,8 @@ def _pack(
     packed, is_omitted = None, request.pseudonyms and has_register(store)
     if not request.pseudonyms and has_register(store):
         progress("Writing the register of changes")
-        packed = register.pack(store, all_runs, settings.register, days, request.sample)
+        register_inputs = with_valid_people(settings.register, store, runtime.warn)
+        packed = register.pack(store, all_runs, register_inputs, days, request.sample)
     files, readings = (dict(packed.files), packed.objects) if packed else ({}, {})
     people: dict[str, str] = {}
     unmatched: list[ManagementResponse] = []

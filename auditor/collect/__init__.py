@@ -31,6 +31,7 @@ from auditor.config import Configuration
 from auditor.config.renames import follow_renames
 from auditor.evidence.context import CollectContext
 from auditor.model.evidence import Assumed, Evidence, Period
+from auditor.policy.current_people import CurrentPeople
 from auditor.policy.library import Library
 from auditor.readers.http.response_store import ResponseStore, default_folder
 from auditor.workers.limits import usable_jobs
@@ -69,16 +70,25 @@ def collect(
     """
     request = _Request(library, as_of, only, probe, answers, progress, reader or Reader(), keeps_literals)
 
-    collection = _read_sources(request, configuration, assumed)
-    _follow_renamed_repositories(request, collection)
-    _state_production_namespaces(collection)
-    _restore_approvals_of_deleted_accounts(collection, find_changes)
-    _add_cluster_deliveries(request, collection)
-    _connect_sources(collection, find_permitted)
-    _add_access_facts(collection, stored_runs)
-    _finish_gaps(request, collection)
-    _remove_replaced_assumptions(collection)
-    return _build_evidence(collection)
+    def run_steps(request: _Request) -> Evidence:
+        collection = _read_sources(request, configuration, assumed)
+        _follow_renamed_repositories(request, collection)
+        _state_production_namespaces(collection)
+        _restore_approvals_of_deleted_accounts(collection, find_changes)
+        _add_cluster_deliveries(request, collection)
+        _connect_sources(collection, find_permitted)
+        _add_access_facts(collection, stored_runs)
+        _finish_gaps(request, collection)
+        _remove_replaced_assumptions(collection)
+        return _build_evidence(collection)
+
+    evidence = run_steps(request)
+    # The count of people relies on some waivers, but only the finished evidence shows whether their people are valid.
+    if merge_waivers := settings.list_merge_waivers(configuration.resolved, library, as_of):
+        people = CurrentPeople.of(evidence)
+        if any(map(people.find_fault, merge_waivers)):
+            return run_steps(replace(request, people=people))
+    return evidence
 
 
 class _Request(Struct, frozen=True):
@@ -99,6 +109,8 @@ class _Request(Struct, frozen=True):
     reader: Reader
     """Runs the collectors."""
     keeps_literals: bool
+    people: CurrentPeople = CurrentPeople()
+    """Who can request and approve a waiver. By default, everyone."""
 
     @property
     def is_change_check(self) -> bool:
@@ -241,6 +253,7 @@ def _create_context(request: _Request, plan: Plan, redirected: Mapping[str, str]
     checkouts = [] if reads_only_servers else find_repositories(root, organization, file_sources)
     root_repository = repository_at(root, root, organization, named=False)
     *checkouts, root_repository = renames.rename_checkouts([*checkouts, root_repository], redirected)
+    merge_waivers = settings.list_merge_waivers(configuration.resolved, library, as_of)
 
     return CollectContext(
         root,
@@ -260,7 +273,7 @@ def _create_context(request: _Request, plan: Plan, redirected: Mapping[str, str]
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
         keeps_literals=request.keeps_literals,
         required_people=settings.parameter(settings.PEOPLE_PARAMETER, configuration.resolved, library) or 2,
-        merge_waivers=settings.list_merge_waivers(configuration.resolved, library, as_of),
+        merge_waivers=[waiver for waiver in merge_waivers if not request.people.find_fault(waiver)],
         registries=configuration.registries,
         progress=request.progress,
         render_chart=chart_renderer(),

@@ -4,7 +4,8 @@ import tempfile
 from pathlib import Path
 
 from auditor import collectors
-from auditor.api.projects import load_demo
+from auditor.api.collection import collect_project
+from auditor.api.projects import load_demo, load_project
 from auditor.api.register import copies, demo
 from auditor.api.register.location import RegisterStore, load_configuration, open_register_store
 from auditor.api.register.readings_file import import_readings, save_readings
@@ -16,6 +17,7 @@ from auditor.collect.repositories import repository_at
 from auditor.config import Configuration
 from auditor.errors import UsageError
 from auditor.model.assessment import Sample
+from auditor.model.evidence import Evidence
 from auditor.model.readings import Reading
 from auditor.model.record import ORGANIZATION
 from auditor.model.register import Register
@@ -23,6 +25,7 @@ from auditor.readers.github_servers import format_source, is_enterprise, may_be_
 from auditor.readers.text.durations import parse_duration
 from auditor.runs.register import build_register, intervals, load_readings, planning, register_settings
 from auditor.runs.register.patterns import select_searched
+from auditor.runs.register.waiver_people import with_valid_people
 from auditor.runs.store import Store
 
 DEFAULT_SINCE = "365d"
@@ -81,9 +84,13 @@ def read_changes(
     if save:
         save_readings(configuration.root, readings, runtime)
     copies.suggest_other_registers(configuration.root, readings, runtime)
+
+    def audit() -> Evidence:
+        return collect_project(load_project(folder, runtime), runtime, use_store=False)
+
     return build_register(
         readings,
-        settings,
+        with_valid_people(settings, opened.store, runtime.warn, None if only_stored else audit),
         organization=opened.organization,
         start=first,
         end=last,

@@ -8,6 +8,7 @@ from auditor.model.report import Report
 from auditor.reports.common.register.months import count_months
 from auditor.runs.register import build_register, load_readings
 from auditor.runs.register.imports import select_own
+from auditor.runs.register.waiver_people import with_valid_people
 from auditor.runs.store import Store
 
 
@@ -18,6 +19,7 @@ def load_months(store: Store, settings: RegisterSettings, until: str, since: str
     if not select_own(readings):
         return []
     first = min((span.start[:10] for reading in readings for span in reading.spans), default="")
+    settings = with_valid_people(settings, store)
     register = build_register(readings, settings, organization=store.organization, start=max(first, since), end="")
     return count_months(register)
 

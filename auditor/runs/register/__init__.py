@@ -13,6 +13,7 @@ requests.py, approvals.py, checks.py, deployments.py    the tests
 ancestry.py     deployed commits that are on no production branch
 excerpt.py      the readings of one period, for a bundle
 building.py     the rows and the sample
+waiver_people.py    the waivers whose requester and approver are valid
 completeness.py whether the sources agree, and how far back they reach
 
 The register uses neither the evidence document nor policies. Collectors yield readings (auditor/model/readings.py),
