@@ -229,7 +229,11 @@ class Store:
         )
         policies = writing.add(_encode_texts(new.policies))
         configuration = writing.add(_encode_texts(new.configuration)) if new.configuration else ""
-        causes = writing.add(msgspec.json.encode(new.causes, order="sorted")) if new.causes else ""
+        causes = (
+            writing.add(msgspec.json.encode(list(map(_without_title, new.causes)), order="sorted"))
+            if new.causes
+            else ""
+        )
         writing.flush()
         changes = new.evidence.change.values() if responses else ()
         proving_runs = sorted({change.approvals_from_run for change in changes if change.approvals_from_run})
@@ -408,6 +412,11 @@ def next_month(month: str) -> str:
     """Return the month after this one (YYYY-MM)."""
     year, number = int(month[:4]), int(month[5:])
     return f"{year + number // 12:04}-{number % 12 + 1:02}"
+
+
+def _without_title(cause: Cause) -> Cause:
+    """Return a cause without the title of its commit, which can precede the period of a bundle with this run."""
+    return replace(cause, commit=replace(cause.commit, title="")) if cause.commit else cause
 
 
 def _encode_texts(texts: Mapping[str, str]) -> bytes:
