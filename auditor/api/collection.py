@@ -47,6 +47,7 @@ def collect_project(
     store: str = "",
     use_store: bool = True,
     keeps_literals: bool = False,
+    keeps_titles: bool = False,
 ) -> Evidence:
     """Collect the evidence with the time and the responses of this run. Access reviews and leavers are checked with the
     run store in `store` or in auditor.yaml. Without `use_store`, it is only read if it is a folder.
@@ -85,6 +86,7 @@ def collect_project(
                 find_permitted=find_permitted,
                 find_changes=find_changes,
                 keeps_literals=keeps_literals,
+                keeps_titles=keeps_titles,
             )
 
     reader = collecting.Reader(workers=runtime.workers, note=runtime.note)

@@ -63,7 +63,7 @@ def find_own_repository(folder: Path) -> str:
 
 def propose_answers(project: Project, runtime: Runtime) -> Answers:
     """Return what may deploy each repository of a project, and what its merged changes show. Raises AuditorError."""
-    evidence = collect_project(project, runtime, use_store=False)
+    evidence = collect_project(project, runtime, use_store=False, keeps_titles=True)
     if reason := _explain_unread_server(evidence):
         runtime.note(f"GitHub could not be read, so deployment records are missing from the proposals. {reason}")
     for cluster, gap in _list_unread_clusters(project.configuration, evidence):

@@ -60,15 +60,17 @@ def collect(
     find_permitted: FindPermitted = lambda _: {},
     find_changes: FindChanges = lambda _: {},
     keeps_literals: bool = False,
+    keeps_titles: bool = False,
 ) -> Evidence:
     """Return everything that the configured sources contain. Unreadable sources become gaps.
 
     `only`: names of the sources to read, all if empty. `probe`: send test Pods to clusters, if the configuration defines
     them. `assumed`: assumptions that the configuration contains. `stored_runs`: opens the runs with which access reviews
     and leavers are checked. `find_permitted` and `find_changes` look up the permissions and approvals in earlier runs.
-    `keeps_literals`: as in `CollectContext`. Raises ConfigurationError and UsageError.
+    `keeps_literals`: as in `CollectContext`. `keeps_titles`: keep the titles of changes, for evidence that is not stored.
+    Raises ConfigurationError and UsageError.
     """
-    request = _Request(library, as_of, only, probe, answers, progress, reader or Reader(), keeps_literals)
+    request = _Request(library, as_of, only, probe, answers, progress, reader or Reader(), keeps_literals, keeps_titles)
 
     def run_steps(request: _Request) -> Evidence:
         collection = _read_sources(request, configuration, assumed)
@@ -109,6 +111,7 @@ class _Request(Struct, frozen=True):
     reader: Reader
     """Runs the collectors."""
     keeps_literals: bool
+    keeps_titles: bool
     people: CurrentPeople = CurrentPeople()
     """Who can request and approve a waiver. By default, everyone."""
 
@@ -272,6 +275,7 @@ def _create_context(request: _Request, plan: Plan, redirected: Mapping[str, str]
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
         keeps_literals=request.keeps_literals,
+        omits_titles=not (request.keeps_titles or settings.evaluates_titles(library)),
         required_people=settings.parameter(settings.PEOPLE_PARAMETER, configuration.resolved, library) or 2,
         merge_waivers=[waiver for waiver in merge_waivers if not request.people.find_fault(waiver)],
         registries=configuration.registries,

@@ -14,7 +14,7 @@ from auditor.config import Configuration
 from auditor.config.renames import follow_renames
 from auditor.errors import ConfigurationError, SettingError, UsageError
 from auditor.model.configuration import REGISTER, DeclaredTool, Known, Resolved, Scope, WaiverSpec
-from auditor.model.control import BYPASS_CONTROL
+from auditor.model.control import BYPASS_CONTROL, is_built_in
 from auditor.model.evidence import Evidence
 from auditor.policy import selection, waivers
 from auditor.policy.library import Library, aliases
@@ -42,6 +42,12 @@ def list_merge_waivers(resolved: Resolved, library: Library, as_of: str) -> list
 
     days = int(parameter((WAIVER_CONTROL, "maximum_days"), resolved, library) or DEFAULT_MAXIMUM_DAYS)
     return [waiver for waiver in found if not waivers.find_fault(waiver, date.fromisoformat(as_of[:10]), days)]
+
+
+def evaluates_titles(library: Library) -> bool:
+    """Return whether a custom control reads the titles of changes. Their outlines would give it wrong results."""
+    custom = (control for control in library.controls.values() if not is_built_in(control.id))
+    return any({"change", "change.title"}.intersection(control.kinds()) for control in custom)
 
 
 def declared_tools(configuration: Configuration) -> list[DeclaredTool]:

@@ -216,6 +216,8 @@ class CollectContext(Struct, frozen=True):
     """Products whose pipelines are read."""
     ticket_pattern: str = ""
     """`changes.ticket` while the register of changes is read. Descriptions keep only its matches."""
+    omits_titles: bool = False
+    """Whether responses keep only the outlines of titles, as in an audit (`auditor/analysis/titles.py`)."""
     required_people: int = 2
     """Number of people that the plan of a service leads to."""
     merge_waivers: Sequence[WaiverSpec] = ()

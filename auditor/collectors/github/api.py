@@ -93,7 +93,7 @@ class Api:
             key_prefix=key_prefix,
             has_failed=limits.has_failed,
             locate=_locate,
-            reduce=partial(without_texts, ticket_pattern=context.ticket_pattern),
+            reduce=partial(without_texts, ticket_pattern=context.ticket_pattern, omits_titles=context.omits_titles),
         )
         self.client = Client(server, credentials, context.answers, self._connect, attempts.current)
         if not context.answers.replay:

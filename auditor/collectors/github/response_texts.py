@@ -1,56 +1,44 @@
 """Remove descriptions, commit bodies, release notes, payloads, patches and the values of variables from a response of
 GitHub, before it is stored.
 
-A description keeps its trailers, and gets the field `tickets`, as in `Request.tickets`. A reduced response stays the same
-if it is reduced again.
+An audit also omits the words of titles (`auditor/analysis/titles.py`). A description keeps its trailers, and gets the
+field `tickets`, as in `Request.tickets`. A reduced response stays the same if it is reduced again.
 """
 
 import re
-from collections.abc import Iterator
-from typing import Any
 
 import msgspec
 
 from auditor.analysis.descriptions import select_tickets, select_trailers
+from auditor.analysis.titles import outline_title, outline_titles
 from auditor.collectors.github.texts import find_digest, list_digests
+from auditor.readers.http.json_bodies import JsonObject, edit_objects
 
 _WITH_TEXTS = re.compile(
     r"/graphql#|/repos/[^/]+/[^/]+/(?:actions/runs|actions/workflows|branches|commits|compare|releases)/"
 )
-_TEXT_FIELD = re.compile(rb'"(?:body|comment|message|messageBody|patch|payload|tagName)"')
-type _Object = dict[str, Any]
+_TEXT_FIELD = re.compile(
+    rb'"(?:body|comment|display_title|message|messageBody|messageHeadline|patch|payload|tagName|title)"'
+)
 _VARIABLE_LIST = re.compile(r"/(?:actions/(?:organization-)?|environments/[^/]+/)variables(?:\?|$)")
 
 
-def without_texts(request: str, body: bytes, ticket_pattern: str = "") -> bytes:
+def without_texts(request: str, body: bytes, ticket_pattern: str = "", *, omits_titles: bool = False) -> bytes:
     """Return the body of a response. `request` is its key. Raises ConfigurationError for a slow pattern."""
     if not _WITH_TEXTS.search(request) or not _TEXT_FIELD.search(body):
         return body
-    try:
-        value = msgspec.json.decode(body)
-        original = msgspec.json.encode(value)
-    except ValueError, RecursionError:
-        return b"no JSON"  # an incomplete response can contain any text
-    objects = list(_list_objects(value))
-    _reduce_descriptions(objects, ticket_pattern)
-    for each in objects:
-        _reduce_other_texts(each)
-    reduced = msgspec.json.encode(value)
-    return body if reduced == original else reduced
+
+    def reduce(objects: list[JsonObject]) -> None:
+        _reduce_descriptions(objects, ticket_pattern)
+        for each in objects:
+            _reduce_other_texts(each)
+            if omits_titles:
+                _reduce_titles(each)
+
+    return edit_objects(body, reduce)
 
 
-def _list_objects(value: object) -> Iterator[_Object]:
-    pending = [value]
-    while pending:
-        item = pending.pop()
-        if isinstance(item, dict):
-            yield item
-            pending += item.values()
-        elif isinstance(item, list):
-            pending += item
-
-
-def _reduce_descriptions(objects: list[_Object], pattern: str) -> None:
+def _reduce_descriptions(objects: list[JsonObject], pattern: str) -> None:
     fields = [
         (each, name)
         for each in objects
@@ -63,7 +51,7 @@ def _reduce_descriptions(objects: list[_Object], pattern: str) -> None:
         each[name] = select_trailers(each[name])
 
 
-def _reduce_other_texts(value: _Object) -> None:
+def _reduce_other_texts(value: JsonObject) -> None:
     value.pop("patch", None)
     if isinstance(value.get("message"), str) and "author" in value:  # a commit, and no error
         title, _, rest = value["message"].partition("\n")
@@ -76,6 +64,17 @@ def _reduce_other_texts(value: _Object) -> None:
         value["payload"] = " ".join(f"@{digest}" for digest in sorted(list_digests(value["payload"])))
     if isinstance(value.get("comment"), str):  # of an approval
         value["comment"] = ""
+
+
+def _reduce_titles(value: JsonObject) -> None:
+    outline_titles(value, "messageHeadline")
+    if "number" in value:  # a pull request, and no deploy key
+        outline_titles(value, "title")
+    if "display_title" in value:  # a workflow run, whose `run-name` can repeat the title
+        outline_titles(value, "display_title", "name")
+    if isinstance(value.get("message"), str) and "author" in value:
+        title = outline_title(value["message"].partition("\n")[0])
+        value["message"] = f"{title}\n\n{select_trailers(value['message'])}".rstrip("\n")
 
 
 class _Variable(msgspec.Struct):

@@ -383,7 +383,8 @@ class Change(Fact, frozen=True, kw_only=True):
     number: int = 0
     """Number of the pull request. 0 if there is none."""
     title: str | None = ""
-    """First line of the commit message. For a merge commit, the title of the pull request."""
+    """First line of the commit message. For a merge commit, the title of the pull request. Only its type is kept, as in
+    `fix: …`, unless a custom control reads `change` or `change.title`."""
     people: list[str] | None = []
     """Contributors to the change: their login, or their name if they have no known account."""
     accounts: list[str] = []

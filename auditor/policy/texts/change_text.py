@@ -1,5 +1,6 @@
 """Describe a change: its pull request, and who wrote, approved and merged it."""
 
+from auditor.analysis.titles import is_outline
 from auditor.model.facts.hosting import Approval, Change
 
 BOT = "[bot]"
@@ -18,8 +19,10 @@ def describe_change(change: Change) -> str:
 
 
 def title(change: Change) -> str:
-    """Return `#12 Refunds`."""
+    """Return `#12 Refunds`, or `#12` if the evidence has only the outline of the title."""
     identifier = f"#{change.number}" if change.number else change.commit[:12]
+    if is_outline(change.title):
+        return identifier
     return f"{identifier} {(change.title or '').removesuffix(f' (#{change.number})')}".rstrip()
 
 

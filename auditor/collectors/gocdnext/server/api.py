@@ -10,6 +10,7 @@ from urllib.parse import quote, urlencode, urlsplit
 import msgspec
 from msgspec import UNSET, UnsetType
 
+from auditor.analysis.titles import outline_titles
 from auditor.collectors.gocdnext import SERVER_VARIABLES, TOKEN
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import Entry
@@ -18,6 +19,7 @@ from auditor.model.question import AnswerType
 from auditor.readers.http import authentication
 from auditor.readers.http.client import MAX_PAGES, Client, Server, Transport
 from auditor.readers.http.errors import RETRY_HINT, RequestError
+from auditor.readers.http.json_bodies import JsonObject, edit_objects
 from auditor.readers.http.response_store import StoredResponse
 from auditor.readers.text.json_locations import ResponseDocument
 from auditor.readers.text.times import now, parse_time
@@ -132,6 +134,7 @@ class Api(Responses):
             headers={"Accept": "application/json"},
             key_prefix=self.host if variable else f"anonymous@{self.host}",
             kept_headers=frozenset({"content-type", "date"}),
+            reduce=_without_titles,
         )
         self.client = Client(server, self._login, context.answers, self._connect)
         self.temporary_errors: list[Missing] = []
@@ -222,3 +225,16 @@ def _explain_status(status: int, path: str) -> tuple[str, str]:
         return f"gocdnext did not find {name}. The project may have been renamed or deleted.", RETRY_HINT
     hint = "Check `sources.gocdnext.url`." if path == "/projects" else ""
     return f"gocdnext returned status {status} for {name}.", hint
+
+
+def _without_titles(_request: str, body: bytes) -> bytes:
+    """Return a response without the titles of the commits and pull requests of its runs. No fact contains them."""
+
+    def reduce(objects: list[JsonObject]) -> None:
+        for each in objects:
+            if isinstance(commit := each.get("latest_run_meta"), dict):
+                outline_titles(commit, "message")
+            if isinstance(cause := each.get("cause_detail"), dict):
+                outline_titles(cause, *(name for name in cause if name.endswith(("title", "message"))))
+
+    return edit_objects(body, reduce) if b'"latest_run_meta"' in body or b'"cause_detail"' in body else body
