@@ -105,7 +105,7 @@ def _assess_runs(store: Store, runs: Sequence[Run], options: Options) -> Assessm
         if options.framework in control.frameworks or matches_any(name, mapped)
     }
     results = _group_results(timeline, relevant)
-    details = load_details(_details_to_load(results), timeline, store, last)
+    details = load_details(_details_to_load(results), timeline, store, last, options.register)
     causes = StoredCauses(timeline, reader.aliases, controls)
     run_results = RunResults(timeline, reader, details, causes, find_skipped_runs(timeline))
     log = DeploymentLog(store, [entry.run for entry in timeline.runs], reader.names, options.register)

@@ -5,19 +5,21 @@ common.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from functools import cache, cached_property
 from itertools import chain
 
 from msgspec import Struct
 from msgspec.structs import replace
 
+from auditor.analysis.titles import is_outline
 from auditor.model.assessment import DEVIATING, Event
 from auditor.model.control import Key
 from auditor.model.evidence import KINDS, Evidence
 from auditor.model.gap import contains_kind
 from auditor.model.ids import repository_of_branch
 from auditor.model.place import At
+from auditor.model.register import Register
 from auditor.model.report import AskedControl, Report, Result, WaiverLine
 from auditor.model.run import Run
 from auditor.policy import library
@@ -101,12 +103,13 @@ type RequestedDetails = Iterable[tuple[Key, int, StoredResult]]
 
 
 def load_details(
-    requests: RequestedDetails, timeline: Timeline, store: Store, last: LoadedReport
+    requests: RequestedDetails, timeline: Timeline, store: Store, last: LoadedReport, register: Register | None
 ) -> dict[tuple[Key, int], Detail]:
     """Return the details of each result in each requested run. `last` is the last run. Raises StoreError."""
     by_run: dict[int, list[tuple[Key, StoredResult]]] = defaultdict(list)
     for key, number, answer in requests:
         by_run[number].append((key, answer))
+    titles = {row.id: row.title for row in register.rows} if register else {}
     loaded = {}
     for number, requested in sorted(by_run.items()):
         run = timeline.runs[number].run
@@ -114,14 +117,14 @@ def load_details(
         keys = {(answer.control, answer.aspect, answer.subject): key for key, answer in requested}
         for result in run_report.report.results:
             if result.key in keys:
-                loaded[keys[result.key], number] = _detail(run_report, result)
+                loaded[keys[result.key], number] = _detail(run_report, result, titles)
     return loaded
 
 
-def _detail(run_report: LoadedReport, result: Result) -> Detail:
+def _detail(run_report: LoadedReport, result: Result, titles: Mapping[str, str | None]) -> Detail:
     report = run_report.report
     reads = report.controls[result.control].reads.get("population", [])
-    event = _event(run_report.evidence, result.subject) if result.aspect == "operation" else None
+    event = _event(run_report.evidence, result.subject, titles) if result.aspect == "operation" else None
     listed = event is not None or not _is_unlisted(report, result, reads)
     at = result.findings[0].at if result.findings else None
     if at is None and listed:
@@ -157,7 +160,7 @@ def _is_unlisted(report: Report, result: Result, reads: list[str]) -> bool:
     return any(gap.path == result.subject and "." not in gap.kind and contains_kind(reads, gap.kind) for gap in gaps)
 
 
-def _event(evidence: Evidence, subject: str) -> Event | None:
+def _event(evidence: Evidence, subject: str, titles: Mapping[str, str | None]) -> Event | None:
     """Return the event that the result is about, or None if it is about a state."""
     if (deployment := evidence.deployment.get(subject)) is not None:
         starters = f", started by {' and '.join(deployment.started_by)}" if deployment.started_by else ""
@@ -174,15 +177,16 @@ def _event(evidence: Evidence, subject: str) -> Event | None:
     bypass_use = evidence.bypass_use.get(subject)
     if change is None:
         return Event(when=bypass_use.when, merged_by=bypass_use.actor) if bypass_use is not None else None
+    name = f"{repository_of_branch(change.branch)}#{change.number}" if change.number else change.entered_with or subject
+    if is_outline(change.title):  # only the register has the words, and only for the period
+        change = replace(change, title=titles.get(name))
     return Event(
         when=change.when,
         what=change_text.title(change),
         authors=None if change.people is None else change_text.writers(change),
         approvers=change_text.approvers(change),
         merged_by=bypass_use.actor if bypass_use is not None else change_text.pusher(change),
-        change=f"{repository_of_branch(change.branch)}#{change.number}"
-        if change.number
-        else change.entered_with or subject,
+        change=name,
     )
 
 
