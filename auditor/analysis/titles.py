@@ -8,15 +8,15 @@ import re
 from typing import Any
 
 OMITTED = "…"
-_TYPE = re.compile(r"([A-Za-z]+)(?:\([^()]+\))?!?: *[^ ]")
-"""As in the control `branches.conventional_titles`."""
+_TYPE = r"([A-Za-z]+)(?:\([^()]+\))?!?: *[^ ]"
+"""As in the control `branches.conventional_titles`. It is not compiled here, because each audit imports this module."""
 _USUAL_TYPES = frozenset({"build", "chore", "ci", "docs", "feat", "fix", "perf", "refactor", "revert", "style", "test"})
 _BEGINNINGS_OF_GIT = ('Revert "', "Merge ")
 
 
 def outline_title(title: str) -> str:
     """Return `fix: …` for `fix(cart): round prices`. The outline of an outline is the same."""
-    if typed := _TYPE.match(title):
+    if typed := re.match(_TYPE, title):
         # Any other word can be a name, as in `Acme: prepare the purchase`.
         kind = typed[1] if typed[1] in _USUAL_TYPES else "other"
         return f"{kind}: {OMITTED}"

@@ -270,9 +270,9 @@ def test_doctor_reports_missing_paths(auditor, tmp_path, source, path):
     (tmp_path / "auditor.yaml").write_text(f"organization: o\nsources: {{{source}}}\n")
     got = auditor("doctor")
     assert got.code == 2
-    assert f"✕ sources.{source.partition(':')[0]}: there is no file or folder {path}\n" in got.out
+    assert f"✕ sources.{source.partition(':')[0]}: There is no file or folder {path}. Correct" in got.out
     (tmp_path / path.replace("*", "prod")).mkdir(parents=True)
-    assert "there is no file" not in auditor("doctor").out
+    assert "There is no file" not in auditor("doctor").out
 
 
 @pytest.mark.parametrize(("system", "other"), [("github_actions", "gocdnext"), ("gocdnext", "github_actions")])

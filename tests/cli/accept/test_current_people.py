@@ -55,12 +55,14 @@ def test_the_waiver_of_a_leaver_ends_until_others_renew_it(team):
     assert team.run("owner", "waive", "1", *sign("bo"))[0] == 0
     set_scope(team, "leavers: {bo: 2026-11-01}")
     assert list_states(team, "waivers") == {LEAVER}
-    assert "`bo` names a leaver, for " in team.run("owner", "upgrade")[1]
+    code, output = team.run("owner", "upgrade")
+    assert (code, "`bo` names a leaver, for " in output) == (1, True), output
 
     code, output = team.run("owner", "waive", "--renew", *sign("bo"))
     assert (code, "--approved-by: `bo` has left" in output) == (2, True), output
     assert team.run("owner", "waive", "--renew", *sign("eli"))[0] == 0
     assert list_states(team, "waivers") == {"in force"}
+    assert team.run("owner", "upgrade")[0] == 0
 
 
 def test_a_name_must_be_in_the_organization_or_in_the_declared_people(team):

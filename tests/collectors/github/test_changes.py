@@ -56,7 +56,7 @@ def test_each_way_to_merge(world, collect, method):
         found = [change for change in of(collect(github)) if change.number == 13]
     assert len(found) == (2 if method == "rebase" else 1)
     assert all(change.entered == "pull request" and counts(change) for change in found)
-    assert any(change.title.startswith("feat: x") for change in found)
+    assert any(change.title == "feat: …" for change in found)
 
 
 def test_who_wrote_the_first_of_many_commits_is_on_a_further_page(world, collect):
@@ -370,7 +370,7 @@ def _earlier_use_of_the_branch(made, pull, *, again):
 )
 def test_reviewer_did_not_contribute_to_combined_commits(world, collect, before, monkeypatch):
     """The removed commits and pushes of the reviewer contain no change of this pull request."""
-    monkeypatch.setattr(replaced, "is_signed_by_github", lambda commit: commit["message"].startswith("Merge branch"))
+    monkeypatch.setattr(replaced, "is_signed_by_github", lambda commit: commit["message"].startswith("Merge "))
     made = world.repositories[PAY]
     merged(made, before=lambda pull: (before[1](made, pull), _combine(made, pull, "bo")))
     with GitHub(world) as github:

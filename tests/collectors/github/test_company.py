@@ -119,15 +119,15 @@ def test_an_app_that_only_reads_loses_who_bypasses(collected):
 
 
 SAID = """
-#2 chore(deps): update pg to 16.4, by renovate[bot], approved by cleo, merged by renovate[bot] on 2026-11-03
-#3 chore(deps): update redis, by renovate[bot], approved by approver[bot] (not a person), merged by renovate[bot] on 2026-11-04
-#1 feat: show what is sold out, by bo and dina, approved by dina (also an author), merged by bo on 2026-11-13
-#2 feat: count twice, by bo, approved by lou (no longer in the organization), merged by bo on 2026-11-05
-#1 fix: stop sending twice, by eli, not approved, merged by eli on 2026-11-11
-#1 feat: one login for all, by bo, approved by dina, merged by github-merge-queue[bot] on 2026-11-16
-fix: run at night, pushed by ada on 2026-11-12
-chore: copy the settings, pushed by cleo or the deploy key sync that cleo added on 2026-11-12
-chore: release 1.4.0, pushed by release-bot[bot] on 2026-11-13
+#2, by renovate[bot], approved by cleo, merged by renovate[bot] on 2026-11-03
+#3, by renovate[bot], approved by approver[bot] (not a person), merged by renovate[bot] on 2026-11-04
+#1, by bo and dina, approved by dina (also an author), merged by bo on 2026-11-13
+#2, by bo, approved by lou (no longer in the organization), merged by bo on 2026-11-05
+#1, by eli, not approved, merged by eli on 2026-11-11
+#1, by bo, approved by dina, merged by github-merge-queue[bot] on 2026-11-16
+pushed by ada on 2026-11-12
+pushed by cleo or the deploy key sync that cleo added on 2026-11-12
+pushed by release-bot[bot] on 2026-11-13
 """
 
 

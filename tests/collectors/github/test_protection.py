@@ -299,7 +299,7 @@ def test_what_people_write_holds_no_secrets(collected):
     report = msgspec.json.encode(auditing.judge(evidence))
     assert report.count(b"[redacted]") >= 4
     assert token.encode() not in report
-    assert "[redacted]" in {change.title for change in evidence.change.values()}
+    assert "…" in {change.title for change in evidence.change.values()}
 
 
 def test_a_code_owners_file_with_thousands_of_errors(collected):

@@ -143,6 +143,7 @@ def test_a_waiver_with_approvers_gives_one_person_without_questions(site):
         ({"authors": ["dependabot[bot]"]}, 2),
         ({"subjects": ["my-org/other@*", f"{SITE}@main/0123456789ab"]}, 2),
         ({"expires": "2026-01-01"}, 2),
+        ({"approved_by": "nobody-at-all"}, 2),
     ],
 )
 def test_a_waiver_counts_only_within_its_limits(site, limits, people):
