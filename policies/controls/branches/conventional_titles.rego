@@ -45,7 +45,9 @@ failures contains {"subject": id, "message": message, "at": change.at} if {
 	some id, change in _merged
 	is_string(change.title)
 	not _conventional(change.title)
-	message := sprintf("The title of %v does not begin with a type such as `fix:`.", [data.lib.hosting.called(change)])
+	message := sprintf("The title of %v does not begin with a type such as `fix:`.", [
+		data.lib.hosting.called(change),
+	])
 }
 
 # Each commit counts, because the commits of a rebased pull request keep their own titles.

@@ -4,13 +4,19 @@ import json
 import zlib
 
 import pytest
+from msgspec.structs import replace
 
 from auditor.analysis.titles import outline_title
+from auditor.collect.settings import evaluates_titles
 from auditor.collectors.github.response_texts import without_texts
 from auditor.collectors.gocdnext.server.api import _without_titles
+from auditor.model.cause import Cause, Commit
+from auditor.runs.store import Store
+from tests import auditing
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)
 from tests.runs.bundle.registers import export
 from tests.runs.register.year import serve  # noqa: F401 (a fixture)
+from tests.runs.store.dated import add_run
 from tests.servers.github import history, year
 
 # ruff: noqa: F811
@@ -61,3 +67,16 @@ def test_workflow_runs_and_the_runs_of_gocdnext_lose_their_titles():
         "latest_run_meta": {"message": "…"},
         "cause_detail": {"pr_title": "…", "pr_number": 7},
     }
+
+
+def test_a_run_stores_the_commit_of_a_cause_without_its_title(tmp_path):
+    store = Store(str(tmp_path / "runs"))
+    run = add_run(store, year.NOW, causes=[Cause(kind="waiver", text="Added", commit=Commit(id="abc", title=WORD))])
+    assert store.causes(run)[0].commit == Commit(id="abc")
+
+
+def test_only_a_custom_control_that_reads_titles_keeps_them():
+    library = auditing.library()
+    custom = replace(library.controls["branches.conventional_titles"], id="team.tickets")
+    assert not evaluates_titles(library)
+    assert evaluates_titles(replace(library, controls={custom.id: custom}))
