@@ -1,5 +1,6 @@
 """Find the sources that could not be read, unlike single settings or files that are only unknown."""
 
+import posixpath
 from collections.abc import Iterator
 
 from msgspec import Struct
@@ -36,7 +37,8 @@ def list_unread_sources(configuration: Configuration, evidence: Evidence) -> Ite
         for path in task.collector.paths(task.options):
             if configuration.path is not None and not globs.find(path, configuration.root, recursive=True):
                 hint = f"Correct the path in {configuration.path}, or remove it."
-                yield UnreadSource(task.name, "", f"There is no file or folder {path}.", hint, is_server=False)
+                reason = f"There is no file or folder {posixpath.normpath(path)}."
+                yield UnreadSource(task.name, "", reason, hint, is_server=False)
         gaps = [gap for gap in evidence.gaps if gap.kind.partition(".")[0] in task.kinds and not gap.unconfigured]
         if task.reads_server:
             unread = _select_for_server([gap for gap in gaps if gap.origin != "file"], evidence)

@@ -201,8 +201,6 @@ class _Upgrade:
         with memo.share_caches():
             comparison = CommitComparison(self._project, runtime, history, starts, self._evidence, report)
             found = comparison.find_entries(is_selected=origin.selected)
-        if not starts:
-            self.outcome.open.append(" ".join(summary.describe_starts(configuration, history, starts, self._options)))
         # The commit can show that an entry accepts a regression. It stays, so that the exit code does not change.
         kept = {line.key: as_entry(line) for line in report.baseline_entries if line.state != "worse"}
         current = record_findings(report)
@@ -212,6 +210,9 @@ class _Upgrade:
         # A confirmation that was not converted also lapses in that commit, but was no finding then.
         entries = {key: entry for key, entry in found.items() if not entry.subject.startswith(CONFIRMATIONS)} | kept
         if any(summary.list_remaining(self._apply(entries), self._options)):
+            if not starts:  # without a remaining problem, nobody has to look for the commit
+                missing = summary.describe_starts(configuration, history, starts, self._options)
+                self.outcome.open.append(" ".join(missing))
             command = f"auditor audit{self._options}"
             self.outcome.open.append(f"Some problems are not in the baseline. To see them, run: {command}")
         return entries, update_origin(origin, starts)
