@@ -217,7 +217,7 @@ class CollectContext(Struct, frozen=True):
     ticket_pattern: str = ""
     """`changes.ticket` while the register of changes is read. Descriptions keep only its matches."""
     omits_titles: bool = False
-    """Whether responses keep only the outlines of titles, as in an audit (`auditor/analysis/titles.py`)."""
+    """Whether responses keep only the outlines of titles, as in an audit (`auditor/model/titles.py`)."""
     required_people: int = 2
     """Number of people that the plan of a service leads to."""
     merge_waivers: Sequence[WaiverSpec] = ()

@@ -1,7 +1,7 @@
 """Remove descriptions, commit bodies, release notes, payloads, patches and the values of variables from a response of
 GitHub, before it is stored.
 
-An audit also omits the words of titles (`auditor/analysis/titles.py`). A description keeps its trailers, and gets the
+An audit also omits the words of titles (`auditor/model/titles.py`). A description keeps its trailers, and gets the
 field `tickets`, as in `Request.tickets`. A reduced response stays the same if it is reduced again.
 """
 
@@ -10,8 +10,8 @@ import re
 import msgspec
 
 from auditor.analysis.descriptions import select_tickets, select_trailers
-from auditor.analysis.titles import outline_title, outline_titles
 from auditor.collectors.github.texts import find_digest, list_digests
+from auditor.model.titles import outline_title, outline_titles
 from auditor.readers.http.json_bodies import JsonObject, edit_objects
 
 _WITH_TEXTS = re.compile(

@@ -1,7 +1,7 @@
 """Describe a change: its pull request, and who wrote, approved and merged it."""
 
-from auditor.analysis.titles import is_outline
 from auditor.model.facts.hosting import Approval, Change
+from auditor.model.titles import is_outline
 
 BOT = "[bot]"
 

@@ -12,7 +12,6 @@ from itertools import chain
 from msgspec import Struct
 from msgspec.structs import replace
 
-from auditor.analysis.titles import is_outline
 from auditor.model.assessment import DEVIATING, Event
 from auditor.model.control import Key
 from auditor.model.evidence import KINDS, Evidence
@@ -22,6 +21,7 @@ from auditor.model.place import At
 from auditor.model.register import Register
 from auditor.model.report import AskedControl, Report, Result, WaiverLine
 from auditor.model.run import Run
+from auditor.model.titles import is_outline
 from auditor.policy import library
 from auditor.policy.frameworks import cited_frameworks, normalize
 from auditor.policy.texts import change_text, deployment_text

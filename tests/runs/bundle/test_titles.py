@@ -6,11 +6,11 @@ import zlib
 import pytest
 from msgspec.structs import replace
 
-from auditor.analysis.titles import outline_title
 from auditor.collect.settings import evaluates_titles
 from auditor.collectors.github.response_texts import without_texts
 from auditor.collectors.gocdnext.server.api import _without_titles
 from auditor.model.cause import Cause, Commit
+from auditor.model.titles import outline_title
 from auditor.runs.store import Store
 from tests import auditing
 from tests.cli.conftest import auditor  # noqa: F401 (a fixture)

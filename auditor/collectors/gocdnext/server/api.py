@@ -10,12 +10,12 @@ from urllib.parse import quote, urlencode, urlsplit
 import msgspec
 from msgspec import UNSET, UnsetType
 
-from auditor.analysis.titles import outline_titles
 from auditor.collectors.gocdnext import SERVER_VARIABLES, TOKEN
 from auditor.collectors.gocdnext.server.missing import Missing
 from auditor.collectors.gocdnext.server.records import Entry
 from auditor.evidence.context import CollectContext
 from auditor.model.question import AnswerType
+from auditor.model.titles import outline_titles
 from auditor.readers.http import authentication
 from auditor.readers.http.client import MAX_PAGES, Client, Server, Transport
 from auditor.readers.http.errors import RETRY_HINT, RequestError
