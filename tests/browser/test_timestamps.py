@@ -6,32 +6,18 @@ import subprocess
 
 import pytest
 from asn1crypto import tsp
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives import hashes, serialization
-from cryptography.hazmat.primitives.asymmetric import ec, padding
 
 from auditor.browser.timestamps import PageTimestamps
-from auditor.browser.webcrypto import WebCrypto
 from auditor.errors import BundleError
 from auditor.runs.bundle import timestamp
 from auditor.runs.bundle.archive import InvalidBundle, NotCheckedHere
 from tests import real
 from tests.browser import stamps
+from tests.browser.native_crypto import NativeCrypto
 from tests.runs.bundle.stamping import folder  # noqa: F401 - a fixture
 
 STEP = 1 if os.environ.get("AUDITOR_ALL_MANIPULATIONS") else 11
 """Distance between the bytes that are changed."""
-
-
-class NativeCrypto(WebCrypto):
-    def is_signature(self, key, signature, data, hash_name="sha256"):
-        algorithm = getattr(hashes, hash_name.upper())()
-        scheme = (padding.PKCS1v15(), algorithm) if key.kind == "rsa" else (ec.ECDSA(algorithm),)
-        try:
-            serialization.load_der_public_key(key.der).verify(signature, data, *scheme)
-        except InvalidSignature:
-            return False
-        return True
 
 
 def outcome(stamp, root, timestamps=timestamp.NATIVE):

@@ -13,7 +13,7 @@ from auditor.runs.bundle import provenance, timestamp, verifying
 from auditor.runs.store import Store, record_path
 from auditor.runs.store.timestamps import timestamp_path
 from tests import real
-from tests.browser.test_timestamps import NativeCrypto
+from tests.browser.native_crypto import NativeCrypto
 from tests.runs.bundle import making
 from tests.runs.bundle.stamping import SETTINGS
 from tests.runs.store.dated import add_run, describe
