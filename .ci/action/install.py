@@ -22,7 +22,6 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 EXTRAS = ("dask", "helm", "keyless", "kubernetes", "store")
-EMPTY_EXTRAS = ("timestamp",)  # accepted, but it installs nothing
 CONFIGURATIONS = ("auditor.yaml", "auditor.yml")
 BUCKET = r"\b(s3|gs|az)://"
 SETTINGS = {
@@ -98,7 +97,7 @@ def needed_by_history(folder: Path) -> Iterator[str]:
 def select_extras() -> list[str]:
     """Return the extras of the input `extras`, and those that the repository can require."""
     requested = set(os.environ.get("EXTRAS", "").replace(",", " ").split())
-    if not requested <= {*EXTRAS, *EMPTY_EXTRAS, "all"}:
+    if not requested <= {*EXTRAS, "all"}:
         print(f"::error title=auditor::The input extras can contain {', '.join(EXTRAS)} and all.")
         sys.exit(2)
     folder = Path(os.environ.get("CHECKED") or ".").resolve()

@@ -44,14 +44,6 @@ class Remark(Record, frozen=True, kw_only=True):
     at: At
 
 
-def deprecated(instead: str) -> msgspec.Meta:
-    """Return the annotation of a field that policies should not read anymore. `auditor policy check` reports its use
-    and names the replacement. The field remains available for stored evidence and for existing policies of users."""
-    return msgspec.Meta(
-        description=f"Deprecated: read {instead}.", extra_json_schema={"deprecated": True}, extra={"instead": instead}
-    )
-
-
 def parent_folders(path: str) -> list[str]:
     """Return the folders that contain a path, the outermost first."""
     return [path[:position] for position, character in enumerate(path) if character == "/"]

@@ -1,7 +1,6 @@
 """Check policies for `auditor policy check`: they must use the part of Rego that both engines support, and their
 METADATA must match their code."""
 
-import functools
 import json
 import re
 from collections.abc import Iterable
@@ -10,6 +9,7 @@ import msgspec
 
 from auditor.errors import AnnotationError, LintError, PolicyError, StyleError
 from auditor.evidence.consistency import EMPTY_IF_UNKNOWN
+from auditor.evidence.upgrade.removed_fields import REMOVED_FIELDS
 from auditor.model.control import ABSENT, Control
 from auditor.model.evidence import KINDS
 from auditor.model.facts.readiness import MISSING_MARK
@@ -26,6 +26,7 @@ INPUT = frozenset({*KINDS, "as_of", "period", "scope"})
 REQUIRED_TESTS = ("test_pass_", "test_fail_", "test_unknown_")
 
 _KIND_OF = {record: kind for kind, record in KINDS.items()}
+_REMOVED = {(KINDS[kind], name) for kind, (name, _) in REMOVED_FIELDS.items()}
 _TESTS = re.compile(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
 
 
@@ -57,6 +58,7 @@ def findings(library: Library, *, only_users: bool = False) -> list[PolicyError]
     )
     for control in (control for control in library.controls.values() if control.path not in built_in):
         problems += _reads(control, library.rules)
+        problems += () if control.path in library.ours else _removed_fields(control, library)
         problems += _fields(control.path, library.modules[control.path])
         problems += () if control.path in library.ours else _unlisted_fields(control, library.modules[control.path])
         problems += _defaults(control)
@@ -92,17 +94,9 @@ def _finding(control: Control, code: str, message: str) -> LintError:
 
 
 def _notes(library: Library) -> list[PolicyError]:
-    """Return the notes about policies of users, which are no errors: deprecated fields and missing tests."""
+    """Return the notes about missing tests of the user's controls, which are no errors."""
     user_controls = [control for control in library.controls.values() if control.path not in library.ours]
-    return [note for control in user_controls for note in _tests(control, library)] + [
-        LintError(
-            path, field.line, 0, "deprecated", f"`{_KIND_OF[field.record]}.{field.field}` is deprecated. Use {instead}"
-        )
-        for path, source in sorted(library.modules.items())
-        if path not in library.ours
-        for field in fields.read_fields(source)
-        if field.record in _KIND_OF and (instead := deprecations(_KIND_OF[field.record]).get(field.field))
-    ]
+    return [note for control in user_controls for note in _tests(control, library)]
 
 
 def _unused_files(library: Library) -> Iterable[PolicyError]:
@@ -123,22 +117,27 @@ def _unused_files(library: Library) -> Iterable[PolicyError]:
             yield LintError(path, line, 0, "unused", message)
 
 
-@functools.cache
-def deprecations(kind: str) -> dict[str, str]:
-    """Return the deprecated fields of a fact type, each with its replacement."""
-    return {
-        field.name: str((meta.extra or {})["instead"])
-        for field in msgspec.structs.fields(KINDS[kind])
-        for meta in getattr(field.type, "__metadata__", ())
-        if isinstance(meta, msgspec.Meta) and "instead" in (meta.extra or {})
-    }
+def _removed_fields(control: Control, library: Library) -> Iterable[PolicyError]:
+    """Report removed fields in a control and in the user's libraries. A library or a function can hide the type of a
+    record, so each field of this name counts if it can belong to no other fact that the control reads."""
+    kinds = {kind.partition(".")[0] for kind in control.kinds()}
+    libraries = library.modules.keys() - library.ours - {each.path for each in library.controls.values()}
+    for kind, (name, instead) in REMOVED_FIELDS.items():
+        has_namesake = any(name in KINDS[other].__struct_fields__ for other in kinds & KINDS.keys())
+        is_only_meaning = kind in kinds and not has_namesake
+        for path in [control.path, *libraries]:
+            source = library.modules[path]
+            typed = {each.line: each.record for each in fields.read_fields(source) if each.field == name}
+            for line in fields.find_accesses(source, name):
+                if typed.get(line) is KINDS[kind] or (line not in typed and is_only_meaning):
+                    yield LintError(path, line, 0, "fields", f"`{kind}.{name}` was removed. Read `{instead}` instead")
 
 
 def _fields(path: str, source: str) -> Iterable[PolicyError]:
     """Report fields that do not exist. In Rego, they are undefined without an error, so that the control would pass
     every resource."""
     for field in dict.fromkeys(fields.read_fields(source)):  # each once
-        if not field.exists:
+        if not field.exists and (field.record, field.field) not in _REMOVED:
             field_names = field.record.__struct_fields__
             record = f"`{_KIND_OF[field.record]}`" if field.record in _KIND_OF else f"a record {field.record.__name__}"
             yield LintError(

@@ -23,6 +23,7 @@ _STEP = re.compile(rf"\.([A-Za-z_]\w*)|({_INDEX})")
 _QUOTED_FIELD = re.compile(r'(?<=[\w\]])\["([A-Za-z_]\w*)"\]')
 _FIELD_WITH_DEFAULT = re.compile(rf'(\bobject\.get\(\s*{_CHAIN}),[ \t]*"([A-Za-z_]\w*)"')
 _CALL = re.compile(r"(?<![\w.])(\w+)\((?=([^()]*)(\)?))")
+_DATA_PATH = re.compile(r"\bdata(?:\.\w+)+")
 _RULE = re.compile(r"^(?=[a-z_])", re.MULTILINE)
 _STRING = re.compile(r'"(?:[^"\\\n]|\\.)*"|`[^`]*`')
 _COMMENT = re.compile(r"#.*")
@@ -45,12 +46,24 @@ class FieldRead(NamedTuple):
 def read_fields(source: str) -> Iterator[FieldRead]:
     """Yield the fields that a module reads, as `job.name`, `job["name"]` or `object.get(job, "name", "")`. Each rule is
     read separately, because variables are valid in one rule only."""
-    text = _FIELD_WITH_DEFAULT.sub(r"\1.\2", _QUOTED_FIELD.sub(r".\1", source))
-    rules = _RULE.split(_COMMENT.sub("", _STRING.sub(lambda match: re.sub(r"[^\n]", "_", match[0]), text)))
+    rules = _RULE.split(_simplify(source))
     line = 1
     for rule, names in zip(rules, _types_by_rule(rules), strict=True):
         yield from _fields_of_rule(rule, line, names)
         line += rule.count("\n")
+
+
+def find_accesses(source: str, field: str) -> Iterator[int]:
+    """Yield the lines that read a field of this name from any value. Rules and parameters below `data` do not count."""
+    for number, line in enumerate(_simplify(source).split("\n"), start=1):
+        if re.search(rf"\.{field}\b", _DATA_PATH.sub("", line)) and not line.startswith("package "):
+            yield number
+
+
+def _simplify(source: str) -> str:
+    """Return a module without strings and comments, in which each access to a field has the form `job.name`."""
+    text = _FIELD_WITH_DEFAULT.sub(r"\1.\2", _QUOTED_FIELD.sub(r".\1", source))
+    return _COMMENT.sub("", _STRING.sub(lambda match: re.sub(r"[^\n]", "_", match[0]), text))
 
 
 def _types_by_rule(rules: list[str]) -> list[Mapping[str, Any]]:

@@ -141,7 +141,7 @@ test_a_bypass_is_ended_where_it_comes_from if {
 test_a_fix_names_the_feature_that_a_free_plan_lacks if {
 	doc := object.union(data.lib.sample_test.hosted({"branch_rule": {}}), {"hosted_repository": {"o/r": {
 		"at": data.lib.sample_test.at, "named": true,
-		"has_pipelines": false, "code_owners_enforced": false,
+		"code_owners_enforced": false,
 	}}})
 	some failure in data.controls.branches.no_deletion.failures with input as doc
 	failure.needs == "rules"

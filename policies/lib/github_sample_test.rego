@@ -28,7 +28,7 @@ start(cause, event) := object.union(data.lib.sample_test.start(cause, []), {"eve
 environment := {
 	"at": _at, "product": "GitHub Actions", "pipeline": "", "name": "production", "required": 1,
 	"approvers": [], "groups": ["release-managers"], "author_excluded": true, "author_exclusion": "",
-	"timeout": "", "overrides": [],
+	"timeout": "",
 }
 
 _checks := [data.lib.sample_test.check(kind) |

@@ -30,7 +30,7 @@ hosted(facts) := object.union(
 	{
 		"as_of": "2026-11-24T14:30:00Z",
 		"scope": {"production": {"repositories": []}},
-		"hosted_repository": {"o/r": {"at": at, "named": true, "has_pipelines": false}},
+		"hosted_repository": {"o/r": {"at": at, "named": true}},
 		"branch": {"o/r@main": {"at": at, "name": "main", "production": true}},
 	},
 	facts,
@@ -65,7 +65,7 @@ sound := {
 	"gate": {"o/r#prod/approve": {
 		"at": at, "pipeline": "o/r#prod", "name": "approve", "required": 2,
 		"approvers": [], "groups": ["release-approvers", "sre"], "author_excluded": true,
-		"author_exclusion": "honoured", "timeout": "", "overrides": [],
+		"author_exclusion": "honoured", "timeout": "",
 	}},
 	"code_owners": {"o/r/.github/CODEOWNERS": {"at": at, "standing": "in force", "size": 30, "loaded": true}},
 	"chart": {"o/r/charts/my-app": {

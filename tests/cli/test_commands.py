@@ -380,16 +380,16 @@ def test_unknown_fact_field_is_refused(auditor, tmp_path, old, new):
 
 
 @pytest.mark.slow
-def test_deprecated_field_is_a_note(auditor, tmp_path):
-    """The policy still works. `policy check` names the replacement."""
+def test_an_audit_stops_if_a_policy_reads_a_removed_field(auditor, tmp_path):
     auditor("policy", "new", "team.named", "--dir", "mine")
     (tmp_path / "auditor.yaml").write_text("policies: [mine]\n")
     policy = tmp_path / "mine/team/named.rego"
-    source = policy.read_text().replace("requires: [", "consults: [gate]\n#   requires: [")
-    policy.write_text(source + "\n_raised if {\n\tsome _, gate in input.gate\n\tcount(gate.overrides) > 0\n}\n")
-    checked = auditor("policy", "check")
-    assert "`gate.overrides` is deprecated. Use `quorum_override`" in checked.out
-    assert (checked.code, checked.err) == (0, "Found no errors in mine. The advice is optional.\n")
+    policy.write_text(
+        policy.read_text() + "\n_raised if {\n\tsome _, gate in input.gate\n\tcount(gate.overrides) > 0\n}\n"
+    )
+    audit = auditor("audit", "--offline")
+    assert audit.code == 2
+    assert "`gate.overrides` was removed. Read `quorum_override`" in audit.err
 
 
 def test_report_lists_assumptions(auditor):

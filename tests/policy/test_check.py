@@ -135,3 +135,20 @@ def test_a_built_in_family_is_reserved(tmp_path):
     scaffold("duties.images", tmp_path / "policies")
     with pytest.raises(PolicyError, match="family `duties` is built in"):
         load_policies([tmp_path / "policies"])
+
+
+@pytest.mark.parametrize(
+    ("rule", "library", "is_refused"),
+    [
+        ("input.gate[_].overrides != []", "", True),
+        ("data.lib.mine.has_labels(input.gate[_])", 'has_labels(gate) if gate["overrides"] != []', True),
+        ("data.lib.mine.overrides(input.gate[_])", "overrides(gate) if gate.required > 1", False),
+    ],
+)
+def test_a_removed_field_is_an_error_also_in_a_library(tmp_path, rule, library, is_refused):
+    create(tmp_path, "labels", RULES, f"_raised if {rule}\n\n{RULES}")
+    policy = tmp_path / "team/labels.rego"
+    policy.write_text(policy.read_text().replace("#   per:", "#   looks_up: [gate]\n#   per:"))
+    (tmp_path / "mine.rego").write_text(f"package lib.mine\n\n{library}\n")
+    errors, _ = errors_and_advice(load([tmp_path]), only_users=True)
+    assert any("`gate.overrides` was removed" in error.message for error in errors) == is_refused

@@ -6,7 +6,6 @@ import typing
 import msgspec
 
 from auditor.model.evidence import KINDS
-from auditor.policy.check import deprecations
 from tests import auditing
 
 COLLECTING = (
@@ -85,7 +84,7 @@ def records(kind):
 
 
 def test_a_field_that_nothing_reads_is_known():
-    """It is deprecated, or it is listed above with what it is good for; METADATA that names it counts as reading, since its gaps do."""
+    """It is listed above with what it is good for; METADATA that names it counts as reading, since its gaps do."""
     library = auditing.library()
     policies = "\n".join(re.sub(r"(?m)^\s*#.*$", "", source) for source in library.modules.values())
     package = auditing.ROOT / "auditor"
@@ -103,5 +102,4 @@ def test_a_field_that_nothing_reads_is_known():
         for name in names(record, kind)
         if name.rpartition(".")[2] not in read and name not in read_by_gaps
     }
-    deprecated = {f"{kind}.{field}" for kind in KINDS for field in deprecations(kind)}
-    assert unread - deprecated == set.union(*FOR_READERS.values())
+    assert unread == set.union(*FOR_READERS.values())

@@ -89,7 +89,7 @@ def test_process_wide_caches_have_a_limit_in_bytes():
     """Results that depend on audited content belong in `text_cache` or `memo`, not in a cache of `functools`."""
     with_keys_from_package_or_settings = """
         frameworks.rules_of installation._authenticate_installation catalogue.load_manifests schema.file_schema
-        plugins._inputs_by_variable evidence.fields check.deprecations fields._fields decode._fields serialize._fields
+        plugins._inputs_by_variable evidence.fields fields._fields decode._fields serialize._fields
         loading.load_hook loading.load_tool prepared._hash_file sources._names sources._describe calls._load
         exemptions.list_words fields._list_parents empty_fields._list_fields
     """

@@ -25,7 +25,14 @@ BUNDLES = [(each, name) for each in PREPARED for name in samples.BUNDLES if f"{n
 ADOPTED = [release for release, name in BUNDLES if name == "adoption"]
 WITH_CLUSTER = [release for release in PREPARED if "cluster.zip" in samples.list_files(release)]
 WITH_DEMO = [release for release in PREPARED if samples.DEMO in samples.list_files(release)]
-REMOVED_FIELDS = ("sources.lines", ".topic.earlier", "chart.containers.unsafe_migration", "running_commit.release_of")
+REMOVED_FIELDS = (
+    "sources.lines",
+    ".topic.earlier",
+    "chart.containers.unsafe_migration",
+    "running_commit.release_of",
+    "gate.overrides",
+    "hosted_repository.has_pipelines",
+)
 """The changelog names their replacements."""
 NEXT_AUDIT = ("audit", "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z", "--format", "json")
 

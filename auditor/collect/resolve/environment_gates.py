@@ -92,7 +92,6 @@ def _unread_gate(name: str, at: At) -> Gate:
         author_excluded=None,
         author_exclusion="",
         timeout="",
-        overrides=[],
     )
 
 

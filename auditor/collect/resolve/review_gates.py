@@ -273,6 +273,5 @@ def _add_gate(
             author_excluded=False,  # the author of the pull request is the account of the job
             author_exclusion="",
             timeout="",
-            overrides=[],
         ),
     )

@@ -7,9 +7,8 @@ from typing import Any
 
 from msgspec import UNSET
 
-from auditor.collectors import pipeline_folders
 from auditor.collectors.github import plans
-from auditor.collectors.github.repository import GithubRepository, Item, build_gap, build_gaps
+from auditor.collectors.github.repository import GithubRepository, Item, build_gaps
 from auditor.model.facts.hosting import HostedRepository, MergeMethod
 from auditor.readers.http.errors import RequestError
 from auditor.readers.text.json_locations import ResponseDocument
@@ -37,13 +36,6 @@ def read(repository: GithubRepository) -> Iterator[Item]:
         }
     except RequestError as error:
         yield from build_gaps(tuple(f"hosted_repository.{name}" for name in _OF_OVERVIEW), repository.name, error)
-    has_pipelines: bool | None = False
-    if not repository.named and not repository.api.context.scope.production.repositories:
-        try:
-            has_pipelines = _has_pipelines(repository)
-        except RequestError as error:
-            has_pipelines = None
-            yield build_gap("hosted_repository.has_pipelines", repository.name, error)
     yield (
         repository.name,
         HostedRepository(
@@ -51,7 +43,6 @@ def read(repository: GithubRepository) -> Iterator[Item]:
             origin="live",
             default_branch=repository.default_branch,
             named=repository.named,
-            has_pipelines=has_pipelines,
             plan=plans.find_plan(repository) or UNSET,
             server=plans.find_server(repository.api.url) or UNSET,
             personal=repository.is_personal or UNSET,
@@ -120,14 +111,3 @@ def tag_commits(overview: ResponseDocument) -> dict[str, list[str]]:
         if tag_ids := list(dict.fromkeys(str(parent_or_id) for parent_or_id in ids if parent_or_id)):
             commits_by_tag[str(node["name"])] = tag_ids
     return commits_by_tag
-
-
-def _has_pipelines(repository: GithubRepository) -> bool:
-    try:
-        tree = repository.tree
-    except RequestError as error:
-        if error.status == 409:  # an empty repository
-            return False
-        raise
-    folders = pipeline_folders()
-    return any(entry.get("path") in folders for entry in tree["tree"])

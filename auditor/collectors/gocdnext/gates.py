@@ -52,7 +52,6 @@ def gate_facts(job: Job, approval: Approval, context: PipelineContext) -> Iterat
             author_excluded=excluded,
             author_exclusion=exclusion,
             timeout=text_of(job.timeout).strip(),
-            overrides=list(overrides),
         ),
     )
     yield from _override_facts(approval, overrides, identity, context)

@@ -11,6 +11,7 @@ Format 1 is that of all releases up to 1.3.0. If you change a stored record, add
 - `reports`: the rest of the report
 - `runs`: the causes and the register, which are read without the report
 - `policies`: the METADATA of the policies that a run contains
+- `removed_fields`: the fields that facts no longer have, in any format
 
 The records of runs, stores and bundles need no step. They keep their `format`, which shows how to verify a run.
 """

@@ -1,13 +1,13 @@
 """Settings and activity of repositories on GitHub. Each rule is recorded as configured. A change must meet the
 requirements of all rules, so a rule that could not be read can only add requirements."""
 
-from typing import Annotated, Literal
+from typing import Literal
 
 from msgspec import UNSET, UnsetType
 
 from auditor.model.place import At
 from auditor.model.plans import GithubPlan
-from auditor.model.record import Fact, Record, Remark, deprecated
+from auditor.model.record import Fact, Record, Remark
 
 Requirement = Literal[
     "pull request", "approvals", "further approvals", "code owner review", "fresh approvals", "last push approved",
@@ -49,8 +49,6 @@ class HostedRepository(Fact, frozen=True, kw_only=True):
     """Name of the default branch."""
     named: bool = True
     """Whether the configuration contains the name of the repository, not only a glob."""
-    has_pipelines: Annotated[bool | None, deprecated("`repository.has_pipelines`")] = False
-    """Whether the repository contains pipelines. Determined only if `named` is `false`."""
     merge_methods: list[MergeMethod] | None = []
     """Allowed merge methods."""
     code_owners_enforced: bool | None = True

@@ -3,7 +3,7 @@ as missing.
 
 A workflow of GitHub Actions has one `pipeline` for each group of events that run the same steps."""
 
-from typing import Annotated, Literal
+from typing import Literal
 
 from msgspec import UNSET, UnsetType
 
@@ -40,7 +40,7 @@ from auditor.model.facts.inputs import Input
 from auditor.model.facts.machines import AccountUse
 from auditor.model.installation import JobInstallation
 from auditor.model.place import At
-from auditor.model.record import Fact, Record, Remark, deprecated
+from auditor.model.record import Fact, Record, Remark
 
 Cause = Literal[
     "manual", "push", "tag", "pull_request", "upstream", "schedule", "poll", "dispatch", "comment", "call", "event"
@@ -392,8 +392,6 @@ class Gate(Fact, frozen=True, kw_only=True):
     none."""
     timeout: str
     """Timeout as written, such as `72h`."""
-    overrides: Annotated[list[str], deprecated("`quorum_override`")]
-    """IDs of the labels that change the number of required approvals."""
 
 
 class QuorumOverride(Fact, frozen=True, kw_only=True):

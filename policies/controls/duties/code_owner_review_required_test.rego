@@ -2,7 +2,7 @@ package controls.duties.code_owner_review_required_test
 
 _at := data.lib.sample_test.at
 
-_repository := {"at": _at, "named": true, "has_pipelines": false, "code_owners_enforced": true}
+_repository := {"at": _at, "named": true, "code_owners_enforced": true}
 
 _document(repository, asked) := data.lib.sample_test.hosted({
 	"hosted_repository": {"o/r": repository},

@@ -61,7 +61,6 @@ def select(tmp_path, monkeypatch):
         (({}, {}), {"COMMAND": "audit", "AUDITOR_STORE": "gs://runs"}, ["store"]),
         (({}, {"auditor.yaml": "sources: {github: {files: true}}"}), {"COMMAND": "audit"}, ["helm"]),
         (({}, {}), {"EXTRAS": "store, keyless"}, ["keyless", "store"]),
-        (({}, {}), {"EXTRAS": "timestamp"}, []),
         (({}, {}), {"EXTRAS": "all"}, list(installation.EXTRAS)),
     ],
 )
