@@ -184,7 +184,7 @@ def join_qualified_name(parts: list[str]) -> str:
     return ".".join(lower[1:] if len(lower) > 1 and lower[0] in {"public", "dbo", "main"} else lower)
 
 
-_MAX_SCANNED = 2000
+MAX_QUOTED, _MAX_SCANNED = 60, 2000
 _DATA = re.compile(
     r"(?P<name>(?:\b(?i:add|column|constraint|drop|exists|from|index|into|on|table|type|update|view"
     r"""|rename(?: +\S+){0,2} +to) +|\.)["`]\w+["`])"""
@@ -196,9 +196,14 @@ _DATA = re.compile(
 """Rows, passwords, strings, comments and long numbers. A quoted name after a keyword is none of them."""
 
 
-def shorten(text: str) -> str:
-    """Return the beginning of a statement for messages, with `…` for its data, which can be secret or personal."""
-    return " ".join(_DATA.sub(lambda match: match["name"] or OMITTED, text[:_MAX_SCANNED]).split())[:60]
+def remove_data(text: str) -> str:
+    """Return a statement in one line, with `…` for its data, which can be secret or personal."""
+    return " ".join(_DATA.sub(lambda match: match["name"] or OMITTED, text[:_MAX_SCANNED]).split())
+
+
+def shorten(code: str) -> str:
+    """Return the beginning of parsed code for messages. Its unquoted words are names."""
+    return remove_data(code)[:MAX_QUOTED]
 
 
 def set_default(table: str, column: Column) -> Action:

@@ -1,6 +1,7 @@
 """Remove values from the messages of Helm, which can quote a value, one of its lines or one of its words.
 
-The names in the chart, the keys of the values and Helm's own words stay, because they show what to correct.
+A template can transform a value in any way, so only known words stay: the names in the chart, the keys of the values, and
+Helm's own words. They show what to correct.
 """
 
 import json
@@ -9,22 +10,14 @@ from collections.abc import Iterable
 
 from auditor.analysis.kubernetes.names import nodes
 from auditor.collectors.helm.chart import ChartFiles
+from auditor.readers.text.word_lists import WordLists
 from auditor.readers.text.yaml import TextError, parse
 from auditor.words import OMITTED
 
 _SHORTEST = 4
 _WORD = re.compile(r"[^\W_]+")
-_ENCODED = re.compile(r"(?=.*\d)(?=.*[A-Za-z]).{8,}")
-"""A word that a template may have computed from a value, for example with `b64enc`."""
-_HELM_WORDS = frozenset(
-    _WORD.findall(
-        """additional allowed array associated bool boolean calling cannot chart charts converting debug defined
-        dependencies directory error evaluate evaluating executing execution expected failed false field file flag
-        following found function gotpl helm include interface invalid iterate json line load mapping match meet missing
-        name null number object over parse pattern pointer properties property range render required schema
-        specifications string template templates true type unexpected value values want with wrong yaml"""
-    )
-)
+_WORD_OR_POSITION = re.compile(r"(?P<position>\.(?:tpl|txt|ya?ml)(?::\d+){1,2}\b|\bline \d+\b)|[^\W_]+")
+_HELM_WORDS = WordLists(__file__, "messages.yaml").words("helm_words")
 
 
 def remove_values(message: str, chart: ChartFiles, values: Iterable[str], inline: frozenset[str]) -> str:
@@ -44,14 +37,11 @@ def remove_values(message: str, chart: ChartFiles, values: Iterable[str], inline
         names |= _list_words(" ".join(keys))
         texts |= scalars
     message = _remove_texts(message, inline | {text for text in texts if not _is_known(text, names)})
-    private = _list_words(" ".join(texts | inline))
 
     def replace_word(match: re.Match[str]) -> str:
-        word = match[0].lower()
-        is_value = (len(word) >= _SHORTEST and word in private) or _ENCODED.fullmatch(word[:100])
-        return OMITTED if is_value and word not in names else match[0]
+        return match[0] if match["position"] or match[0].lower() in names else OMITTED
 
-    return _WORD.sub(replace_word, message)
+    return _WORD_OR_POSITION.sub(replace_word, message)
 
 
 def _list_words(text: str) -> set[str]:

@@ -4,6 +4,7 @@ import pytest
 
 from auditor.analysis.migrations.actions import Opaque, shorten
 from auditor.analysis.migrations.sql import postgres
+from auditor.analysis.migrations.sql.outlines import outline_statement
 
 
 @pytest.mark.parametrize(
@@ -29,8 +30,12 @@ def test_strings_comments_and_long_numbers_are_omitted(statement, quoted):
     assert shorten(statement) == quoted
 
 
-@pytest.mark.parametrize("statement", ["DROP 'otter'", "SELECT 'otter"])
-def test_an_error_of_the_parser_quotes_no_string(statement):
+def test_a_statement_that_cannot_be_parsed_keeps_only_keywords_and_names():
+    assert outline_statement("ALTER TABLE app.users ENCRYPT otter WITH plum") == "ALTER TABLE app.users … WITH …"
+
+
+@pytest.mark.parametrize("statement", ["DROP 'otter'", "SELECT 'otter", "otter", "ALTER USER app PASSWORD otter"])
+def test_an_error_of_the_parser_quotes_no_data(statement):
     with pytest.raises(Opaque) as error:
         postgres.read(statement)
     assert "otter" not in str(error.value)

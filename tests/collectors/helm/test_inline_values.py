@@ -167,6 +167,7 @@ def test_the_message_of_helm_contains_no_inline_value(tmp_path, expression, valu
         ("templates/a.yaml", "{{ range .Values.seed }}{{ end }}", "<.Values.seed>: range can't iterate over …"),
         ("templates/a.yaml", '{{ fail (printf "bad seed %s" .Values.seed) }}', "a.yaml:1:3): bad seed …"),
         ("templates/a.yaml", "{{ fail (b64enc .Values.seed) }}", "a.yaml:1:3): …"),
+        ("templates/a.yaml", "{{ fail (substr 3 8 .Values.seed) }}", "a.yaml:1:3): …"),
         ("templates/a.yaml", "a: {{ tpl .Values.seed . }}", 'function "…" not defined'),
         ("values.schema.json", '{"properties": {"seed": {"pattern": "^x$"}}}', "does not match pattern"),
     ],

@@ -23,7 +23,8 @@ from typing import Any, NamedTuple
 import sqlglot.expressions as exp
 from msgspec.structs import replace
 
-from auditor.analysis.migrations.actions import Action, Column, Opaque, Type, normalize_name, shorten
+from auditor.analysis.migrations.actions import Action, Column, Opaque, Type, normalize_name
+from auditor.analysis.migrations.sql.outlines import outline_statement
 from auditor.analysis.migrations.sql.tree_actions import add_query_columns
 from auditor.analysis.migrations.sql.trees import (
     IDENTIFIER,
@@ -91,7 +92,7 @@ def read_tree(alter: Any, text: str, dialect: str) -> Iterator[Action]:
     if _has_unparsed_clause(alter):
         statement = STATEMENT.match(text)
         if statement is None:
-            raise Opaque(f"`{shorten(text)}` cannot be parsed")
+            raise Opaque(f"`{outline_statement(text)}` cannot be parsed")
         yield from read_clauses(Table(table, written_name=statement[1]), statement["rest"], dialect, may_rewrite=True)
         return
     has_if_exists = bool(alter.args.get("exists"))
@@ -250,7 +251,7 @@ def _read_clause(table: Table, clause: str, dialect: str, *, may_rewrite: bool) 
     elif redefined := _REDEFINE_COLUMN.match(clause):
         yield from _read_modify(table.name, redefined[1], "mysql")
     else:
-        raise Opaque(f"`ALTER TABLE {table.name} {shorten(clause)}` cannot be parsed")
+        raise Opaque(f"`ALTER TABLE {table.name} {outline_statement(clause)}` cannot be parsed")
 
 
 def _parse_clause(table: Table, clause: str, dialect: str) -> Any:
@@ -272,7 +273,7 @@ def _read_modify(table: str, definition: str, dialect: str) -> Iterator[Action]:
     elif columns:
         yield Action("column", "table", table, name, columns=columns)
     else:
-        raise Opaque(f"`MODIFY {shorten(definition)}` cannot be parsed")
+        raise Opaque(f"`MODIFY {outline_statement(definition)}` cannot be parsed")
 
 
 def _parse_column_definition(definition: str, dialect: str) -> tuple[Column, ...]:

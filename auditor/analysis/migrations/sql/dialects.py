@@ -28,8 +28,9 @@ from typing import Any
 import sqlglot.expressions as exp
 from msgspec.structs import replace
 
-from auditor.analysis.migrations.actions import TAKES, Action, Opaque, join_qualified_name, normalize_name, shorten
+from auditor.analysis.migrations.actions import TAKES, Action, Opaque, join_qualified_name, normalize_name
 from auditor.analysis.migrations.sql import alter_table, tree_actions
+from auditor.analysis.migrations.sql.outlines import outline_statement
 from auditor.analysis.migrations.sql.splitting import cut
 from auditor.analysis.migrations.sql.trees import KINDS, QUALIFIED_NAME, node_type, parse, read_name
 from auditor.readers.text.word_lists import WordLists
@@ -156,7 +157,7 @@ def _require_harmless_first_keyword(text: str) -> None:
     else:
         is_harmless = not text.strip(" ;()\n\t/")
     if not is_harmless:
-        raise Opaque(f"`{shorten(text)}` is not a known statement")
+        raise Opaque(f"`{outline_statement(text)}` is not a known statement")
 
 
 def _read_statement(text: str, dialect: str, depth: int) -> Iterator[Action]:
@@ -203,7 +204,7 @@ def _read_tree(tree: Any, text: str, dialect: str, depth: int) -> Iterator[Actio
         case "Execute" | "ExecuteSql":
             yield from _read_execute(tree, text, dialect)
         case other_type if other_type not in _HARMLESS_NODE_TYPES:
-            raise Opaque(f"`{shorten(text)}` is not a known statement")
+            raise Opaque(f"`{outline_statement(text)}` is not a known statement")
 
 
 def _restore_command(command: Any) -> str:
@@ -231,7 +232,7 @@ def _read_execute(tree: Any, text: str, dialect: str) -> Iterator[Action]:
     elif procedure and not target.find(exp.Parameter):
         yield Action("call", "procedure", qualified_name)
     else:
-        raise Opaque(f"the effect of `{shorten(text)}` is unknown")
+        raise Opaque(f"the effect of `{outline_statement(text)}` is unknown")
 
 
 def _read_sp_rename(arguments: list[str]) -> Iterator[Action]:
@@ -270,7 +271,7 @@ def _read_unsupported(text: str, dialect: str, depth: int) -> Iterator[Action]:
             for action in _read_statement(inner_statement, dialect, depth + 1):
                 yield replace(action, lenient=True)
     elif _has_destructive_keyword(text):
-        raise Opaque(f"`{shorten(text)}` cannot be parsed")
+        raise Opaque(f"`{outline_statement(text)}` cannot be parsed")
     else:
         _require_harmless_first_keyword(text)
 

@@ -17,9 +17,9 @@ from auditor.analysis.migrations.actions import (
     is_made_up,
     join_qualified_name,
     normalize_name,
-    shorten,
 )
 from auditor.analysis.migrations.datatypes import type_by_name
+from auditor.analysis.migrations.sql.outlines import KEYWORDS, outline_statement
 from auditor.readers.text.word_lists import WordLists
 
 _LISTS = WordLists(__file__, "postgres.yaml")
@@ -79,9 +79,10 @@ def is_valid(text: str) -> bool:
 
 
 def _describe_error(message: str) -> str:
-    """Return a message of the parser. It keeps the token that it quotes only if this is a keyword or a name."""
+    """Return a message of the parser. It keeps the token that it quotes only if this is a keyword or punctuation."""
     problem, _, token = message.partition(" at or near ")
-    return message if re.fullmatch(r'"(?:[A-Za-z_]\w*|[^\w\s]{1,2})"', token) else problem
+    is_known = token.strip('"').lower() in KEYWORDS or re.fullmatch(r'"[^\w\s]{1,2}"', token)
+    return message if is_known else problem
 
 
 def read(text: str) -> list[Action]:
@@ -95,7 +96,7 @@ def read(text: str) -> list[Action]:
     try:
         statements = pgparse.parse(_replace_not_null(text))
     except pgparse.PGQueryError as error:
-        raise Opaque(f"`{shorten(text)}`: {_describe_error(error.message)}") from None
+        raise Opaque(f"`{outline_statement(text)}`: {_describe_error(error.message)}") from None
     except ValueError:
         raise Opaque("it is nested too deeply, or contains invalid characters") from None
     return [

@@ -1,0 +1,16 @@
+# Words in the messages of Helm, Go templates, YAML and JSON Schema. See messages.py.
+helm_words: [a, additional, address, after, alias, allowed, already, an, anchor, and, api, apiversion, application, are, args,
+  argument, array, assignment, associated, at, bad, be, block, bool, boolean, build, but, by, call, calling, can, cannot,
+  capabilities, character, chart, charts, colon, command, comparison, constraint, context, conversion, converting, could,
+  debug, decode, defined, dependencies, dependency, dereference, did, directory, do, document, does, don, duplicate, else, empty,
+  end, entry, enum, eof, equal, error, escape, evaluate, evaluating, exceeded, executing, execution, exist, exists, expected,
+  fail, failed, "false", field, file, files, find, flag, float64, following, for, format, found, from, function, give, go, got,
+  gotpl, greater, has, have, helm, if, in, include, incompatible, indentation, index, indicator, install, installable, int, int64,
+  integer, interface, into, invalid, is, it, items, iterate, json, key, kind, kubernetes, kubeversion, len, length, less, library,
+  line, load, map, mapping, marshal, match, maximum, may, meet, memory, metadata, method, minimum, missing, must, name, need,
+  nested, next, nil, "no", node, non, not, "null", number, object, of, "on", one, operand, or, out, over, parse, parsing,
+  pattern, pointer, properties, property, quoted, range, read, reference, release, render, rendering, required, requires, run,
+  runtime, s, scalar, scanning, schema, sequence, should, slice, specifications, start, stream, string, struct, such, t, tab,
+  template, templates, than, that, the, this, to, token, tpl, "true", type, types, unable, unclosed, undefined, unexpected,
+  unknown, unmarshal, unmarshaling, unsupported, unterminated, untyped, use, valid, validation, value, values, variable, version,
+  want, was, which, while, with, wrong, yaml, you]
