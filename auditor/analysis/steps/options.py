@@ -6,11 +6,15 @@ from collections.abc import Container, Iterable, Mapping
 from msgspec import Struct
 
 from auditor.readers.shell.expand import create_field
+from auditor.readers.text.word_lists import WordLists
 
 HTTP_CLIENTS = frozenset({"curl", "wget", "http", "https", "xh"})
 """Programs that send an HTTP request."""
 READS_INPUT = re.compile(r"(?:^| )(?:[\w/]{0,20}/)?(?:ba|z)?sh(?: -([a-bd-z]{1,6}))?(?:$|(?<=s) (?!-c))")
 """Matches a shell that runs its standard input, and captures its flags."""
+_SINGLE_OPTION = re.compile(r"--[^=]+|-[A-Za-z]")
+"""An option without its value. Several letters after one dash are flags, or a letter with its value."""
+_FLAGS = WordLists(__file__, "options.yaml").words("flags")
 
 
 class Options(Struct):
@@ -22,11 +26,21 @@ class Options(Struct):
     """The positional arguments."""
     aliases: Mapping[str, str] = {}
     """Other name of an option -> the name in `values`."""
+    possible_values: list[int] = []
+    """The indexes of the positional arguments that follow an unknown option, and can be its value."""
 
     @property
     def verb(self) -> str:
         """The first positional argument, "" if there is none."""
         return self.positional[0] if self.positional else ""
+
+    def drop_unknown_values(self, *, verbs: int, operands: int) -> None:
+        """Remove the values of unknown options from the positional arguments, because they can be secrets. A word that
+        the command needs is no such value: it has this many `verbs`, and at least this many `operands`."""
+        for index in reversed(self.possible_values):
+            if index >= verbs and len(self.positional) > verbs + operands:
+                del self.positional[index]
+        self.possible_values = []
 
     def add(self, name: str, value: str) -> None:
         self.values.setdefault(self.aliases.get(name, name), []).append(value)
@@ -53,6 +67,11 @@ class Options(Struct):
         return self.has(name) and not self.is_on(name)
 
 
+def may_be_value(word: str, before: str) -> bool:
+    """Return whether a word is a literal that follows an option other than a known flag."""
+    return bool(_SINGLE_OPTION.fullmatch(before)) and before not in _FLAGS and not word.startswith("$")
+
+
 def skip(words: list[str], valued: Container[str]) -> list[str]:
     """Return the words after the options at the beginning. `valued`: options whose value is the next word."""
     index = 0
@@ -70,18 +89,23 @@ def parse(
     supported. `aliases`: other names of an option. `single_dash`: long options start with one dash, as in Terraform.
     """
     options = Options(aliases=aliases or {})
-    pending = ""
+    pending = last_option = ""
     only_positional = False
     for word in words:
         if pending:
             options.add(pending, word)
             pending = ""
         elif only_positional or not word.startswith("-") or word == "-":
+            if may_be_value(word, last_option):
+                options.possible_values.append(len(options.positional))
             options.positional.append(word)
         elif word == "--":
             only_positional = True
         else:
             pending = _parse_option(word, valued, options, single_dash=single_dash)
+            last_option = "" if pending else word
+            continue
+        last_option = ""
     return options
 
 

@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
 from auditor.analysis.tools import templates
+from auditor.analysis.tools.declared import UserTool
 from auditor.analysis.tools.loading import Tool, find_program
 from auditor.analysis.tools.schema import Rule
 from auditor.analysis.vocabulary.stages import names_other_environment, names_production
@@ -109,7 +110,13 @@ def match_command(tool: Tool, command: Command, context: JobContext, valued: fro
         variables = (read_variable(each) for each in sources if each.startswith("$"))
         return given[0] if len(given) == 1 else " ".join(given) or next(filter(None, variables), "")
 
-    return match_words(tool, arguments.positional, command.words, read)
+    call = match_words(tool, arguments.positional, command.words, read)
+    # A user lists all options with a value. The catalog cannot list those of later releases.
+    if call.key and not call.rule.runs and arguments.possible_values and not isinstance(tool, UserTool):
+        operands = 2 if call.rule.stores or call.rule.pulls_to else 1
+        arguments.drop_unknown_values(verbs=len(arguments.positional) - len(call.operands), operands=operands)
+        return match_words(tool, arguments.positional, command.words, read)
+    return call
 
 
 def match_words(

@@ -4,8 +4,10 @@ from msgspec.structs import replace
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.commands.launcher_names import LAUNCHERS
-from auditor.analysis.tools.loading import has_trait, list_words
+from auditor.analysis.tools.loading import find_program, has_trait, list_words
 from auditor.analysis.vocabulary.purposes import names_deployment
+from auditor.readers.shell.runners import RUNNERS
+from auditor.readers.shell.simple import SHELLS
 from auditor.readers.shell.state import Command
 from auditor.readers.text.word_lists import WordLists
 
@@ -85,17 +87,27 @@ def _list_ace_words(words: list[str]) -> list[str]:
     return ["ace", *arguments] if is_lucid else []
 
 
-def _launched_words(name: str, words: list[str]) -> list[str]:
-    words = _skip_options(name, words)
+def _launched_words(name: str, arguments: list[str]) -> list[str]:
+    words = _skip_options(name, arguments)
     for launcher in LAUNCHERS:
         if launcher[0] == name and words[: len(launcher) - 1] == launcher[1:]:
-            return _skip_options(name, words[len(launcher) - 1 :])
+            started = _skip_options(name, words[len(launcher) - 1 :])
+            return [] if starts_with_value(started, arguments) else started
     if name not in _PACKAGE_MANAGERS:
         return []
     words = _skip_options(name, words[1:]) if words[:1] == ["run"] else words if name != "npm" else []
     # Without arguments, the name can be a script of package.json that has its own arguments.
     is_program = len(words) > 1 and (words[0] in _PACKAGE_PROGRAMS or has_trait(words[0], "package_program"))
     return words if is_program or (len(words) > 1 and _is_deployment(words)) else []
+
+
+def starts_with_value(started: list[str], arguments: list[str]) -> bool:
+    """Return whether the first word of a started command can be the value of an unknown option, and not a program."""
+    if not 1 < len(started) < len(arguments) or not options.may_be_value(started[0], arguments[-len(started) - 1]):
+        return False
+    program = _program_name(started[0])
+    is_listed = any(program in names for names in (_PACKAGE_PROGRAMS, _PROGRAMS, RUNNERS, SHELLS))
+    return not is_listed and find_program(program) is None
 
 
 def _is_deployment(words: list[str]) -> bool:

@@ -55,8 +55,8 @@ wrappers:
 # Subcommands with which any program starts the command after `--`. Add a word that cannot mean a change.
 launching_verbs: [env, exec, exec-env, run, shell, with]
 
-# Options of launchers and package managers with a value. If an option is missing here, auditor reads its value as the
-# program or the command.
+# Options of launchers and package managers with a value. If an option is missing here and among the flags in
+# ../options.yaml, the command after it is unknown.
 launcher_options:
   - --cwd
   - --dir

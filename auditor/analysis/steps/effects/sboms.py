@@ -128,7 +128,9 @@ def _create_with_syft(
     words: list[str], context: JobContext, files: Mapping[str, str], variable: Variable
 ) -> CreatedSboms | None:
     arguments = options.parse(words[1:], SYFT)
-    subjects = arguments.positional[1:] if arguments.verb in {"scan", "packages", "attest"} else arguments.positional
+    verbs = 1 if arguments.verb in {"scan", "packages", "attest"} else 0
+    arguments.drop_unknown_values(verbs=verbs, operands=1)
+    subjects = arguments.positional[verbs:]
     if not subjects or subjects[0] in {"convert", "version", "login", "cataloger", "config"}:
         return None
     source, platform = _sbom_subject(subjects[0], context, files), arguments.last("--platform")
@@ -150,6 +152,7 @@ def _create_with_trivy(
     words: list[str], context: JobContext, files: Mapping[str, str], variable: Variable
 ) -> CreatedSboms | None:
     arguments = options.parse(words[1:], _TRIVY)
+    arguments.drop_unknown_values(verbs=1, operands=1)
     verb, subjects = arguments.verb, arguments.positional[1:]
     if parse_format(arguments.last("--format", "-f")) == "other" or not subjects:
         return None

@@ -134,11 +134,18 @@ def _list_requests(command: Command) -> Iterator[Download]:
     arguments = options.parse(command.words[1:], _CURL if is_curl else _WGET)
     outputs = arguments.all("-o", "--output") if is_curl else arguments.all("-O", "--output-document")
     keeps_name = arguments.has("-O", "--remote-name") if is_curl else not outputs and not arguments.has("--spider")
-    for address in [*arguments.positional, *arguments.all("--url")]:
+    for address in [*_list_addresses(arguments), *arguments.all("--url")]:
         if ("." in address or "$" in address) and not _LOCAL.match(address):
             paths = [*outputs, *command.writes, *([address.partition("?")[0]] if keeps_name else [])]
             download = _describe_download(address, paths, command)
             yield replace(download, is_data=True) if is_curl and arguments.has(*_OF_REQUESTS) else download
+
+
+def _list_addresses(arguments: options.Options) -> list[str]:
+    """Return the operands of a request. Beside a certain address, a word after an unknown option is its value."""
+    words = enumerate(arguments.positional)
+    certain = [word for index, word in words if "://" in word or index not in arguments.possible_values]
+    return certain or arguments.positional
 
 
 def _describe_download(address: str, paths: list[str], command: Command) -> Download:

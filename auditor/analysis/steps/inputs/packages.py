@@ -5,6 +5,7 @@ import posixpath
 import re
 from collections.abc import Iterator
 from contextlib import suppress
+from itertools import pairwise
 
 from auditor.analysis.steps import options
 from auditor.analysis.steps.context import JobContext
@@ -31,7 +32,8 @@ def record_packages(command: Command, context: JobContext, folder: str = ".") ->
     if tool is None or not (tool.words("lock_files") or tool.words("package_files")):
         return
     call, lists = match_command(tool, command, context, tool.input_options), frozenset(tool.words("package_files"))
-    written = list(call.fill_words(call.rule.installs))
+    words = pairwise(["", *call.fill_words(call.rule.installs)])
+    written = [word for before, word in words if not options.may_be_value(word, before)]
     try:
         written += _list_requirements(folder, options.parse(command.words[1:], lists).all(*lists), context)
         if call.rule.installs and not written and tool.words("lock_files"):

@@ -191,6 +191,7 @@ def _record_github_command(command: Command, context: JobContext) -> bool:
     """Record a command of gh that is part of a deployment through another repository. Return False for others."""
     of_workflow = find_options("gh", "workflow") if "run" in command.words[2:5] else ()
     arguments = options.parse(command.words[1:], find_options("gh", "pr").union(of_workflow))
+    arguments.drop_unknown_values(verbs=2, operands=1)
     checkout = repositories.find_checkout(context)
     named = arguments.last("-R", "--repo") or (
         command.variable("GH_REPO") if "GH_REPO" in {*command.variables, *command.prefix} else ""

@@ -34,6 +34,7 @@ _OWN_MIRROR = "cosign mirror"
 
 def cosign(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _COSIGN)
+    arguments.drop_unknown_values(verbs=1, operands=2 if arguments.verb == "copy" else 1)
     verb, images = arguments.verb, arguments.positional[1:]
     if verb == "initialize" and arguments.has("--mirror"):
         context.actions.current[_OWN_MIRROR] = "true"
@@ -137,6 +138,7 @@ def _signing_key(reference: str, command: Command, context: JobContext) -> tuple
 
 def notation(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], find_options("notation"))
+    arguments.drop_unknown_values(verbs=1, operands=1)
     if arguments.verb == "sign":
         key = "kms" if arguments.has("--plugin") else "file"
         signing = SigningMethod("notation", key, "", command.at, command.weakness, format="notation")

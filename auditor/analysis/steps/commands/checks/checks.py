@@ -203,7 +203,12 @@ def _note_unread_tasks(command: Command, context: JobContext) -> None:
     if command.is_expanded or command.name in {"bundle", "python", "python3"}:
         return
     has_many = command.name in _GRADLE | _MANY_TASKS | {"mvn", "mvnw"}
-    words = options.parse(launchers.own_arguments(command), _GRADLE_OPTIONS | _TASK_OPTIONS).positional
+    own = launchers.own_arguments(command)
+    if launchers.starts_with_value(own, command.words):
+        own = own[1:]
+    arguments = options.parse(own, _GRADLE_OPTIONS | _TASK_OPTIONS)
+    arguments.drop_unknown_values(verbs=0, operands=1)
+    words = arguments.positional
     tasks = words[1:2] if words[:1] in (["run"], ["run-script"]) else []
     tasks = tasks or [word for word in words[: None if has_many else 1] if word not in _BUILT_IN_TASKS]
     context.actions.unread_tasks += filter(_TASK_NAME.fullmatch, tasks)

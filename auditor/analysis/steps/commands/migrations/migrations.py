@@ -2,7 +2,7 @@
 
 import re
 from functools import partial
-from itertools import pairwise
+from itertools import pairwise, takewhile
 
 from auditor.analysis.reconciliation.settings import find_unlisted_option
 from auditor.analysis.reconciliation.shapes.migrations import is_harmless, is_harmless_sql, is_server
@@ -75,7 +75,8 @@ def is_tool(program: str) -> bool:
 def record_migration(command: Command, context: JobContext) -> bool:
     """Record a command that changes a database. Returns False if the command is not a migration tool."""
     tool, words = _ALIASES.get(command.name, command.name.removesuffix(".exe")), command.words[1:]
-    executed_verbs, wipe = words[:2], "" if "-h" in words[-1:] else find_wipe(tool, words, command)
+    executed_verbs = list(takewhile(lambda word: not word.startswith("-"), words[:2]))
+    wipe = "" if "-h" in words[-1:] else find_wipe(tool, words, command)
     if tool == "createdb" and not _has_database_settings(command, context):
         context.actions.current[_LOCAL_DATABASE] = tool
         return True

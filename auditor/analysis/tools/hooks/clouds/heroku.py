@@ -6,14 +6,15 @@ from auditor.analysis.steps.images.images import (
     record_build,
 )
 from auditor.analysis.tools.effects import Deployment
-from auditor.analysis.tools.hooks.clouds.client import list_operands
 from auditor.model.facts.actions import ImageSetting, Trace
 from auditor.readers.shell.state import Command
 
 
 def record_push(command: Command, context: JobContext) -> bool:
-    app = options.parse(command.words, frozenset({"--app", "-a"})).last("-a", "--app") or "${HEROKU_APP}"
-    image = "/".join(["registry.heroku.com", app, *list_operands(command)[1:2]])
+    arguments = options.parse(command.words[1:], frozenset({"--app", "-a"}))
+    arguments.drop_unknown_values(verbs=1, operands=1)
+    app = arguments.last("-a", "--app") or "${HEROKU_APP}"
+    image = "/".join(["registry.heroku.com", app, *arguments.positional[1:2]])
     record_build(context, image, ["latest"], command.at, pushes=True)
     return False
 

@@ -85,6 +85,7 @@ def docker(command: Command, context: JobContext, run_tool: RunTool | None = Non
 def _create_image(command: Command, words: list[str], context: JobContext) -> None:
     """Record `buildx imagetools create`, which copies an image or joins several."""
     arguments = options.parse(words, find_options("docker", "imagetools"))
+    arguments.drop_unknown_values(verbs=0, operands=1)
     context.actions.digest_files |= dict.fromkeys(arguments.all("--metadata-file"), "promotion")
     sources, tags = arguments.positional, arguments.all("-t", "--tag")
     if not tags and len(sources) > 1 and "$" in sources[0]:  # it requires a tag, so the first word contains options
@@ -102,6 +103,7 @@ def _create_image(command: Command, words: list[str], context: JobContext) -> No
 def _manifest(command: Command, verb: str, words: list[str], context: JobContext) -> None:
     """Record a command that assembles or pushes an index. An index of local images is the result of their build."""
     arguments = options.parse(words, _COPY | {"--annotation", "--arch", "--os", "--variant", "-f"})
+    arguments.drop_unknown_values(verbs=0, operands=1)
     actions = context.actions
     names = [name.removeprefix("docker://") for name in arguments.positional] or [""]
     key = f"member of {names[0]}"
@@ -181,6 +183,7 @@ def _has_attestations(command: Command, arguments: options.Options) -> bool:
 
 def _build(command: Command, words: list[str], context: JobContext, folder: str) -> None:
     arguments = options.parse(words, _BUILD)
+    arguments.drop_unknown_values(verbs=0, operands=1)
     output = ",".join(arguments.all("-o", "--output")).replace('"', "")
     push = arguments.is_on("--push") or any(part in output for part in ("push=true", "push=$", "type=registry"))
     names = arguments.all("-t", "--tag") or [
@@ -221,6 +224,7 @@ def _build(command: Command, words: list[str], context: JobContext, folder: str)
 
 def _push(command: Command, words: list[str], context: JobContext) -> None:
     arguments = options.parse(words, _COPY)
+    arguments.drop_unknown_values(verbs=0, operands=1)
     context.actions.digest_files |= dict.fromkeys(arguments.all("--digestfile"), "build")
     image = arguments.positional[-1] if arguments.positional else ""
     local_names = [local for local in context.actions.local_images if split(local)[0] == split(image)[0]]
@@ -276,6 +280,7 @@ def crane(command: Command, context: JobContext) -> None:
     """Record copies and new tags in registries, with crane, gcrane, regctl, oras or skopeo."""
     words = [word for word in command.words[1:] if not (command.name == "regctl" and word == "image")]
     arguments = options.parse(words, _COPY | {"-t", "--tag", "-f", "--new_layer", "--base"})
+    arguments.drop_unknown_values(verbs=1, operands=2 if arguments.verb in {"copy", "cp", "sync", "tag"} else 1)
     verb, operands = arguments.verb, arguments.positional[1:]
     if "index" in arguments.positional[:2] and verb in {"index", "manifest"}:
         _record_index(command, context)

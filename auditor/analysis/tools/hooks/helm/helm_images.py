@@ -20,6 +20,9 @@ from auditor.readers.text.files import Unreadable
 def parse_options(words: list[str]) -> Options:
     """Parse the arguments of a Helm command. A variable beside a literal release and chart contains options."""
     arguments = options.parse(words, HELM, aliases=ALIASES)
+    verbs = 2 if arguments.verb == "secrets" else 1
+    has_chart = not {"install", "template", "upgrade"}.isdisjoint(arguments.positional[:verbs])
+    arguments.drop_unknown_values(verbs=verbs, operands=2 if has_chart else 1)
     literal = [word for word in arguments.positional if not word.startswith("$")]
     has_operands = arguments.verb in {"install", "upgrade"} and len(literal) == 3
     if has_operands:

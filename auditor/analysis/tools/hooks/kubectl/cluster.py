@@ -90,9 +90,11 @@ def _find_effect(program: str, verb: str, command: Command, context: JobContext)
 
 def kubectl(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _KUBECTL, aliases=ALIASES)
+    arguments.drop_unknown_values(verbs=2 if arguments.verb in {"config", "rollout", "set"} else 1, operands=1)
     verb, operands = arguments.verb, arguments.positional[1:]
     if verb == "argo" and operands[:1] == ["rollouts"]:
         arguments = options.parse(command.words[1:], _ARGO_ROLLOUTS, aliases=ALIASES)
+        arguments.drop_unknown_values(verbs=3, operands=1)
         _record_argo_rollouts(command, context, arguments, arguments.positional[2:])
         return
     if verb == "config" and operands[:1] in (["use-context"], ["set-context"]):
@@ -274,6 +276,7 @@ def _images_from_patch(arguments: Options, command: Command, context: JobContext
 
 def argo_rollouts(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _ARGO_ROLLOUTS, aliases=ALIASES)
+    arguments.drop_unknown_values(verbs=1, operands=1)
     _record_argo_rollouts(command, context, arguments, arguments.positional)
 
 
@@ -310,6 +313,7 @@ def list_kustomize_images(words: list[str], command: Command, context: JobContex
 
 def argocd(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], _ARGOCD)
+    arguments.drop_unknown_values(verbs=2, operands=1)
     if arguments.positional[:1] == ["app"] and len(arguments.positional) > 1:
         assignments = arguments.all("--helm-set", "--helm-set-string", "-p", "--parameter")
         images = assigned_images(command, assignments, context)

@@ -39,6 +39,7 @@ _SECRET_RULES = frozenset({"p/gitleaks", "p/secrets", "r/generic.secrets"})
 
 def trivy(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], require_tool(command).options)
+    arguments.drop_unknown_values(verbs=1, operands=1)
     verb, targets = arguments.verb, arguments.positional[1:]
     subject = _TRIVY_SUBJECTS.get(verb, "")
     lists_packages = parse_format(arguments.last("--format", "-f")) != "other"  # an SBOM needs `--scanners` for a scan
@@ -100,6 +101,7 @@ def _option_value(arguments: Options, *names: str) -> str:
 
 def grype(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], require_tool(command).options)
+    arguments.drop_unknown_values(verbs=0, operands=1)
     subject = arguments.verb
     if subject in {"db", "completion", "config", "explain", ""} or exit_codes.idle_argument(command):
         return
@@ -146,6 +148,7 @@ def grype(command: Command, context: JobContext) -> None:
 
 def snyk(command: Command, context: JobContext) -> None:
     arguments = options.parse(command.words[1:], find_options("snyk"))
+    arguments.drop_unknown_values(verbs=1, operands=1)
     words, level = arguments.positional, arguments.last("--severity-threshold").lower()
     severities = _severities_from(level)
     why = "`snyk monitor` only reports findings" if "monitor" in words else ""
@@ -170,6 +173,7 @@ def snyk(command: Command, context: JobContext) -> None:
 def secrets(command: Command, context: JobContext) -> None:
     """Record a scan for secrets with gitleaks, trufflehog, detect-secrets or ggshield."""
     arguments = options.parse(command.words[1:], _SECRETS)
+    arguments.drop_unknown_values(verbs=1, operands=0)
     name, verb = command.name, arguments.verb
     tool = require_tool(command)
     is_scan = bool(match_words(tool, [verb], ()).key) if tool.commands else bool(verb) or name.endswith("-hook")
