@@ -3,6 +3,7 @@
 Numbers have commas (`1,000`). `commas=False` is for messages that stored evidence and reports contain without them.
 """
 
+import hashlib
 import re
 from collections.abc import Iterable, Sequence
 
@@ -10,6 +11,11 @@ MAX_QUOTED = 80
 """How many characters of an untrusted name or value a message quotes."""
 OMITTED = "…"
 """Stands for source text that an output leaves out."""
+
+
+def tag_omitted(text: str, digits: int = 4) -> str:
+    """Return a short hash, such as `#c0ff`, which distinguishes an omitted text from others."""
+    return "#" + hashlib.sha256(text.encode(errors="replace")).hexdigest()[:digits]
 
 
 def inflect(count: int, singular: str, many: str = "") -> str:

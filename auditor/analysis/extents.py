@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, Protocol, Self
 
 from msgspec import UNSET, UnsetType
 
+from auditor.analysis.addresses import restate_item
 from auditor.model.configuration import DeclaredWaiver, KnownFailure
 from auditor.words import plural, shorten_list
 
@@ -117,7 +118,8 @@ def exceeds(found: Extent, accepted: Extent) -> bool:
 
 def _find_growth(accepted: Extent, found: Extent) -> tuple[set[str], int, bool]:
     """Return the new items, the number of further findings without items, and whether the amount is higher."""
-    items = {item for item in found.items if not is_listed(item, accepted.items)}
+    listed = accepted.items.union(map(restate_item, accepted.items))
+    items = {item for item in found.items if not is_listed(item, listed)}
     is_higher = found.amount is not None and (accepted.amount is None or not found.amount <= accepted.amount)
     return items - set(_match_unnamed(items, found, accepted)), max(found.others - accepted.others, 0), is_higher
 

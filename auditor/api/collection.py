@@ -11,6 +11,7 @@ from auditor.collect.defaults import without_servers
 from auditor.collect.runner import create_tasks
 from auditor.config import Configuration
 from auditor.errors import UsageError
+from auditor.evidence.context import StoredWords
 from auditor.model.evidence import Assumed, Evidence
 from auditor.readers.text import memo
 lazy from auditor.api.reviews import open_stored_runs
@@ -46,7 +47,7 @@ def collect_project(
     cache: RunCache | None = None,
     store: str = "",
     use_store: bool = True,
-    keeps_literals: bool = False,
+    stored_words: StoredWords = "known",
 ) -> Evidence:
     """Collect the evidence with the time and the responses of this run. Access reviews and leavers are checked with the
     run store in `store` or in auditor.yaml. Without `use_store`, it is only read if it is a folder.
@@ -84,7 +85,7 @@ def collect_project(
                 stored_runs=open_runs,
                 find_permitted=find_permitted,
                 find_changes=find_changes,
-                keeps_literals=keeps_literals,
+                stored_words=stored_words,
             )
 
     reader = collecting.Reader(workers=runtime.workers, note=runtime.note)

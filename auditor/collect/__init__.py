@@ -29,7 +29,7 @@ from auditor.collect.settings import check_logins
 from auditor.collectors import chart_renderer, post_renderer
 from auditor.config import Configuration
 from auditor.config.renames import follow_renames
-from auditor.evidence.context import CollectContext
+from auditor.evidence.context import CollectContext, StoredWords
 from auditor.model.evidence import Assumed, Evidence, Period
 from auditor.policy.library import Library
 from auditor.readers.http.response_store import ResponseStore, default_folder
@@ -58,16 +58,16 @@ def collect(
     stored_runs: Callable[[], StoredRuns | None] = lambda: None,
     find_permitted: FindPermitted = lambda _: {},
     find_changes: FindChanges = lambda _: {},
-    keeps_literals: bool = False,
+    stored_words: StoredWords = "known",
 ) -> Evidence:
     """Return everything that the configured sources contain. Unreadable sources become gaps.
 
     `only`: names of the sources to read, all if empty. `probe`: send test Pods to clusters, if the configuration defines
     them. `assumed`: assumptions that the configuration contains. `stored_runs`: opens the runs with which access reviews
     and leavers are checked. `find_permitted` and `find_changes` look up the permissions and approvals in earlier runs.
-    `keeps_literals`: as in `CollectContext`. Raises ConfigurationError and UsageError.
+    `stored_words`: as in `CollectContext`. Raises ConfigurationError and UsageError.
     """
-    request = _Request(library, as_of, only, probe, answers, progress, reader or Reader(), keeps_literals)
+    request = _Request(library, as_of, only, probe, answers, progress, reader or Reader(), stored_words)
 
     collection = _read_sources(request, configuration, assumed)
     _follow_renamed_repositories(request, collection)
@@ -98,7 +98,7 @@ class _Request(Struct, frozen=True):
     """Receives the name of the source or step that starts."""
     reader: Reader
     """Runs the collectors."""
-    keeps_literals: bool
+    stored_words: StoredWords
 
     @property
     def is_change_check(self) -> bool:
@@ -258,7 +258,7 @@ def _create_context(request: _Request, plan: Plan, redirected: Mapping[str, str]
         period=_audit_period(tasks, as_of),
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
-        keeps_literals=request.keeps_literals,
+        stored_words=request.stored_words,
         required_people=settings.parameter(settings.PEOPLE_PARAMETER, configuration.resolved, library) or 2,
         merge_waivers=settings.list_merge_waivers(configuration.resolved, library, as_of),
         registries=configuration.registries,

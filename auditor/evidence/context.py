@@ -192,6 +192,12 @@ def _no_progress(_: str) -> None:
     pass
 
 
+type StoredWords = Literal["known", "2.0.0", "all"]
+"""`known`: those with a meaning. `2.0.0`: also subcommands and paths that only look like ones, as in this release.
+`all`: whole commands, as in format 1. `auditor upgrade` needs the last two for earlier fingerprints, and stores nothing
+of this evidence."""
+
+
 class CollectContext(Struct, frozen=True):
     """The input of a collector. The only part that changes is `ledger`."""
 
@@ -224,9 +230,8 @@ class CollectContext(Struct, frozen=True):
     """See `Configuration.registries`."""
     older: bool = False
     """Whether to evaluate migrations that were released before the audit period."""
-    keeps_literals: bool = False
-    """Whether unknown commands keep their whole text. `auditor upgrade` needs it to reproduce the fingerprints of format
-    1, and stores nothing of this evidence."""
+    stored_words: StoredWords = "known"
+    """Which words of commands and addresses the facts contain."""
     collector: str = ""
     """Name of the collector that runs."""
     deployed: Callable[[str], list[ChartDeployment]] = _no_deployments

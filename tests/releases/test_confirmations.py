@@ -70,7 +70,7 @@ def test_a_stored_confirmation_is_in_force_after_the_upgrade(
         real.needs_helm()
     if (before := list_states(case)) == stored:
         return
-    assert set(before) <= {*stored, "lapsed"}
+    assert set(before) <= {*stored, "lapsed", "not judged"}  # the latter for an ID with the path of a download
     report = cases / f"reports/{name}.json" if release == "1.0.0" or name in NEED_REPORT else None
     settings = read_settings(case).splitlines()
     assert confirmations.upgrade_case(case, report).changed, ADVICE

@@ -1,4 +1,4 @@
-"""A confirmation covers the literals that its question omits, also if release 1.3.0 has printed it."""
+"""A confirmation covers the literals that its question omits, also if an earlier release has printed it."""
 
 import pytest
 
@@ -32,11 +32,15 @@ APPROVAL = "reason: Checked., requested_by: ada, approved_by: cleo, expires: 202
 
 @pytest.fixture
 def case(tmp_path):
-    entries = [f'  - {{question: "{name}", fingerprint: "{each}", {APPROVAL}}}\n' for name, each in PRINTED.items()]
     write_file(tmp_path, "case.json", '{"as_of": "2026-11-24T14:30:00Z", "questions": []}')
-    write_file(tmp_path, "files/shop/auditor.yaml", SETTINGS + "".join(entries))
+    write_confirmations(tmp_path, PRINTED)
     write_workflow(tmp_path, WORKFLOW)
     return tmp_path
+
+
+def write_confirmations(case, printed):
+    entries = [f'  - {{question: "{name}", fingerprint: "{each}", {APPROVAL}}}\n' for name, each in printed.items()]
+    write_file(case, "files/shop/auditor.yaml", SETTINGS + "".join(entries))
 
 
 def write_workflow(case, text):
@@ -57,3 +61,33 @@ def test_the_upgrade_converts_a_confirmation_and_an_edit_of_an_omitted_literal_e
 def test_the_upgrade_converts_nothing_after_an_edit_of_an_omitted_literal(case):
     write_workflow(case, WORKFLOW.replace("x7Kq92mZ", "y8Lr03nA"))
     assert not confirmations.upgrade_case(case).changed
+
+
+WITH_WORDS = """\
+on: {push: {branches: [main]}}
+jobs:
+  ship:
+    runs-on: ubuntu-24.04
+    environment: production
+    steps:
+      - run: kubectl -n prod apply -f https://example.com/otter/a.yaml -f https://example.com/otter/b.yaml
+  images:
+    runs-on: ubuntu-24.04
+    env: {TOKEN: "${{ secrets.DOCKERHUB_TOKEN }}"}
+    steps:
+      - run: zork otter --push
+"""
+PRINTED_BY_2_0 = {
+    "my-org#step/zork-otter-push": "dd70d39a",
+    "my-org#input/https://example.com/otter/a.yaml": "90af644e",
+    "my-org#input/https://example.com/otter/b.yaml": "86fb33d8",
+}
+
+
+def test_the_upgrade_converts_the_confirmations_whose_ids_had_a_subcommand_or_a_path(case):
+    write_confirmations(case, PRINTED_BY_2_0)
+    write_workflow(case, WITH_WORDS)
+    confirmations.upgrade_case(case)
+    states = read_states(case)
+    assert list(states.values()) == ["in force"] * len(PRINTED_BY_2_0)
+    assert "otter" not in " ".join(states)

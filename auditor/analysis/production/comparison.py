@@ -16,7 +16,7 @@ from auditor.analysis.production.other_stages import (
 )
 from auditor.analysis.production.signs import JobSigns, Word
 from auditor.analysis.scope.declared import list_targets, list_telling_namespaces
-from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
+from auditor.analysis.steps.outlines import BRANCH_PUSH
 from auditor.analysis.vocabulary.purposes import names_backup
 from auditor.analysis.vocabulary.stages import (
     PRODUCTION_WORDS,

@@ -25,7 +25,7 @@ from auditor.analysis.production.unread_purposes import (
     targets_production,
     writes_file,
 )
-from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
+from auditor.analysis.steps.outlines import BRANCH_PUSH
 from auditor.analysis.tools.hooks.ssh.inspections import reads_state
 from auditor.analysis.tools.loading import is_deployment_tool
 from auditor.analysis.tools.unread import find_target

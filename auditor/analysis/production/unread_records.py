@@ -18,8 +18,8 @@ from auditor.analysis.production.unread_ratings import UnreadStep
 from auditor.analysis.steps.commands.checks.smoke_tests import mark_later_probes
 from auditor.analysis.steps.context import Actions, Clues
 from auditor.analysis.steps.effects.clues import MAX_ARGUMENTS
-from auditor.analysis.steps.effects.deployment_repository import BRANCH_PUSH
 from auditor.analysis.steps.effects.deployments import record_touch
+from auditor.analysis.steps.outlines import BRANCH_PUSH
 from auditor.analysis.tools.hooks.ssh import dokku
 from auditor.analysis.tools.hooks.ssh.servers import find_waiting
 from auditor.analysis.tools.suggestions import note_command_hint

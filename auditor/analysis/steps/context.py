@@ -307,6 +307,8 @@ class Actions(Struct):
     audits: list[AuditStep] = []
     smokes: list[Smoke] = []
     disclosures: list[Disclosure] = []
+    outlines: dict[str, str] = {}
+    """Command -> its outline."""
     unread_tasks: list[str] = []
     dispatches: list[Dispatch] = []
     merges: list[Merge] = []
@@ -713,7 +715,18 @@ class JobContext(Struct, kw_only=True):
 
     def outline(self, command: str) -> str:
         """Return what a fact or a message can contain of a command."""
-        return command if self.workspace.context.keeps_literals else outline_command(command)
+        if self.workspace.context.stored_words == "all":
+            return command
+        # A path depends on the folder of the step, but a fact must have the same outline as the messages before it.
+        if command not in self.actions.outlines:
+            self.actions.outlines[command] = outline_command(command, self.is_known_word)
+        return self.actions.outlines[command]
+
+    def is_known_word(self, word: str) -> bool:
+        """Return whether a subcommand is described under `tools`, or the repository has a path."""
+        if self.workspace.context.stored_words == "2.0.0" or word in self.workspace.tools.subcommands:
+            return True
+        return self.workspace.path(self.resolve_path(word)) is not None
 
     def add_unknown_call(self, command: Command) -> None:
         """Record a command as unknown, with all its arguments."""

@@ -8,6 +8,7 @@ from typing import Any, Literal
 from msgspec import UNSET, UnsetType
 from msgspec.structs import replace
 
+from auditor.analysis.addresses import outline_address
 from auditor.analysis.reconciliation.exemptions import hash_content
 from auditor.analysis.steps.context import Actions, JobContext, UnknownList
 from auditor.analysis.steps.images.digest_origin import UNNAMED_PUSH
@@ -43,6 +44,8 @@ ACTIONS = (
 )
 type Publication = Literal["release", "preview", "stage"]
 """What an image of a job can be: a release, a preview or test image, or a build for another environment."""
+_DOWNLOADS = frozenset({"code", "file", "manifests", "script"})
+"""The types of inputs that can have an address."""
 _get_lists = attrgetter(*ACTIONS)
 _FOLDER = re.compile(r"[\w.-]+(?:/[\w.-]+)+/?")
 _LONG_OPTION = re.compile(r" --(?!\S*(?:docker|push|publish))\S+|(?i:pre-?release|release[-_ ]?(?:notes|drafter))")
@@ -134,12 +137,33 @@ def list_unread(context: JobContext) -> list[UnknownCommand]:
     return list(dict.fromkeys(replace(each, command=text, hash=hashes.get(text, "")) for each, text in effects))
 
 
-def without_requests[T](records: Iterable[T], context: JobContext) -> Iterable[T]:
-    """Return the fact and the gaps of a job with only the outlines of the requests in their values. The analysis needs
-    the whole request to trace a value, but its address and headers can be secrets."""
-    if context.workspace.context.keeps_literals or not any(job.uses_response for job in context.jobs):
-        return records
-    return (map_texts(record, outline_requests) for record in records)
+def without_literals[T](records: Iterable[T], context: JobContext) -> Iterable[T]:
+    """Return the fact and the gaps of a job with only the outlines of its downloads, and of the requests in its values.
+    The analysis needs their whole text to trace a value, but an address or a header can be a secret."""
+    stored_words = context.workspace.context.stored_words
+    addresses = _outline_addresses(context) if stored_words == "known" else {}
+    has_requests = stored_words != "all" and any(job.uses_response for job in context.jobs)
+
+    def reduce(text: str) -> str:
+        for address, outline in addresses.items():
+            text = text.replace(address, outline)
+        return outline_requests(text, context.is_known_word) if has_requests else text
+
+    return (map_texts(record, reduce) for record in records) if addresses or has_requests else records
+
+
+def _outline_addresses(context: JobContext) -> dict[str, str]:
+    """Return the address of each download -> its outline. The longest is first, because another can be its beginning."""
+    trusted = context.workspace.context.scope.trusted_owners or ()
+    outlines = {}
+    for each in context.actions.inputs:
+        if each.type in _DOWNLOADS and each.origin != "registry":
+            # Other fields have the address as written, which can have a login and another query.
+            address, outline = (name.split("://", 1)[-1] for name in (each.name, outline_address(each.name, trusted)))
+            if address != outline:
+                outlines[address] = outline
+                outlines.setdefault(address.partition("?")[0], outline)
+    return dict(sorted(outlines.items(), key=lambda item: -len(item[0])))
 
 
 def _list_installations(actions: Actions) -> list[JobInstallation]:

@@ -1,35 +1,43 @@
 """Reduce a command to its outline, which is all that facts and messages contain of it.
 
-Any literal argument can be a secret, so an outline keeps only what a control can use: the program with its subcommand,
-the names of options, keys and variables, hosts, paths, images, and the listed words that show a purpose or an
-environment. Each other part becomes `…`:
+Any literal argument can be a secret, so an outline keeps only what has a meaning: the program, the task of a runner,
+the names of options, keys and variables, hosts, paths that the repository has, and listed words. Each other part becomes
+`…`. An unknown subcommand or path also gets a short hash, so that two commands do not share one question:
 
     ./notify send --to ops --key=x7Kq ${{ secrets.HOOK }}    ->    ./notify send --to … --key=… ${{ secrets.HOOK }}
+    ./notify otter                                           ->    ./notify …#c0ff
 """
 
 import re
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from functools import cache
 from itertools import dropwhile
+from typing import NamedTuple
 
-from auditor.analysis.reconciliation.shapes.migrations import NEGATIONS, NO_MIGRATION, TOOL_NAMES
+from auditor.analysis.reconciliation.shapes.migrations import COMMAND_WORDS, NEGATIONS, NO_MIGRATION, TOOL_NAMES
 from auditor.analysis.steps.commands.launcher_names import LAUNCHERS
 from auditor.analysis.steps.options import HTTP_CLIENTS
 from auditor.analysis.tools.declared import skip_interpreter
-from auditor.analysis.tools.loading import find_program
+from auditor.analysis.tools.loading import find_program, list_subcommands
 from auditor.analysis.vocabulary.stages import CLEAR_PRODUCTION_WORDS, STAGE_WORDS, mentions_production
 from auditor.readers.shell.runners import RUNNERS
+from auditor.readers.text.images import split
 from auditor.readers.text.references import find_reference_spans, mask_references, split_words
 from auditor.readers.text.word_lists import WordLists
-from auditor.words import OMITTED
+from auditor.words import OMITTED, tag_omitted
 
 type _Part = tuple[int, int, str]
 """Start and end of a part of an argument, and the text that remains of it."""
+
+BRANCH_PUSH = "git push to "
+"""The start of the unknown command for the push of a branch that a hosting platform may deploy."""
 
 _LISTS = WordLists(__file__, "outlines.yaml")
 _STEMS = "|".join(sorted(_LISTS.words("stems")))
 _EXTENSIONS = "|".join(sorted(_LISTS.words("extensions")))
 _SUBCOMMAND_WORDS = _LISTS.mapping("subcommand_words")
 _WITHOUT_SUBCOMMANDS = _LISTS.words("without_subcommands") | HTTP_CLIENTS
+_RUNNERS = frozenset({*RUNNERS, "gradle", "gradlew", "mvn", "mvnw", "rake"})
 _WORDS = _LISTS.words("purposes") | STAGE_WORDS | NO_MIGRATION | NEGATIONS
 _STEM = re.compile(f"(?i)(?:auto|es|pre|post|re)?(?:{_STEMS})(?:ments?|ions?|ing|e?[drs]?)")
 _PRODUCTION = re.compile("|".join(sorted(CLEAR_PRODUCTION_WORDS, reverse=True)), re.IGNORECASE)
@@ -38,6 +46,7 @@ _MAX_DEPTH = 4
 
 _PROGRAM = re.compile(r"[\w#@:+~./\\-]+")
 _SUBCOMMAND = re.compile(r"(?:[a-z]{1,16}|[a-z]\d[a-z]?)(?:[:_.-](?:[a-z]{1,16}|[a-z0-9]{1,4}))*")
+_NAME_PART = re.compile(r"[a-z0-9]+")
 _TASK = re.compile(r"[\w:@][\w:@./-]*")
 _OPTION = re.compile(r"--[A-Za-z][\w.-]*|-[A-Za-z][\w.-]*(?==)|-[A-Za-z]{1,4}$|-[a-z]+(?:-[a-z]+)+$|-[A-Za-z]")
 """The last form has its value in the same word, directly after the letter."""
@@ -60,44 +69,74 @@ _SEPARATORS = "-_.,;|&?:/=@'\""
 _REPEATED = re.compile(f"{OMITTED}(?:[ _.,:/@'\"-]*{OMITTED})+")
 
 
-def outline_command(command: str, depth: int = 0) -> str:
-    """Return a command without the literals that have no meaning for a control. `depth`: the number of commands around
-    it."""
+class _Place(NamedTuple):
+    """Where a text is."""
+
+    is_known: Callable[[str], bool]
+    """Returns whether the repository gives a subcommand or a path a meaning."""
+    depth: int = 0
+    """The number of commands around the text."""
+
+    def enter(self) -> _Place:
+        return self._replace(depth=self.depth + 1)
+
+
+def outline_command(command: str, is_known: Callable[[str], bool] = lambda _: False) -> str:
+    """Return a command without the literals that have no meaning. `is_known` names further subcommands and paths."""
+    if command.startswith(BRANCH_PUSH):  # controls evaluate the branch
+        return _outline_command(command, _Place(lambda _: True))
+    return _outline_command(command, _Place(is_known))
+
+
+def tag_path(path: str) -> str:
+    """Return the hash that an outline has for an omitted path, or for any version of an omitted image."""
+    return tag_omitted(split(path.rpartition("://")[2])[0])
+
+
+def _outline_command(command: str, place: _Place) -> str:
     words = split_words(command[:_MAX_TEXT])
-    names = set(_find_names(words))
+    names = dict(_find_names(words))
     is_request = bool(words) and words[0].rpartition("/")[2] in HTTP_CLIENTS
     outlines = []
     for index, word in enumerate(words):
-        if index in names:
-            outlines.append(_outline_references(word, depth))
+        if index in names and (names[index] or _is_listed(word) or place.is_known(word)):
+            outlines.append(_outline_references(word, place))
+        elif index in names:
+            outlines.append(_outline_argument(word, place).partition("#")[0] + tag_omitted(word))
         elif word in _SCHEMES and words[index - 1].endswith(":"):
             outlines.append(word)
         else:
             is_header = words[index - 1] in {"-H", "--header"}
-            outlines.append(_outline_argument(word, depth, is_request=is_request, is_header=is_header))
+            outlines.append(_outline_argument(word, place, is_request=is_request, is_header=is_header))
     return command if outlines == words else _REPEATED.sub(OMITTED, " ".join(outlines))
 
 
-def outline_requests(text: str) -> str:
+def outline_requests(text: str, is_known: Callable[[str], bool] = lambda _: False) -> str:
     """Return a value with the outline of each request that computes a part of it, as in `app:$(curl URL)`. The request
     can be cut off."""
     if not _REQUEST.search(text):
         return text
     for start, end in reversed(find_reference_spans(text)):
         if _REQUEST.search(text, start, end):
-            text = text[:start] + _outline_reference(text[start:end], 0) + text[end:]
+            text = text[:start] + _outline_reference(text[start:end], _Place(is_known)) + text[end:]
     unclosed = _REQUEST.search(mask_references(text))
-    return text[: unclosed.start()] + f"$({outline_command(text[unclosed.start() + 2 :])}" if unclosed else text
+    if unclosed is None:
+        return text
+    start = unclosed.start() + len("$(")
+    return text[:start] + outline_command(text[start:], is_known)
 
 
-def _find_names(words: list[str]) -> Iterator[int]:
-    """Yield the positions of each program and its subcommand, also behind a launcher such as `npx` and in a pipe."""
+def _find_names(words: list[str]) -> Iterator[tuple[int, bool]]:
+    """Yield the position of each program, task and subcommand, also behind a launcher such as `npx` and in a pipe.
+    Yield also whether this position alone gives the word a meaning. The word after a program can be any data."""
     starts = {0, *(index + 1 for index, word in enumerate(words) if word in _OPERATORS)}
     for start, word in enumerate(words):
         if start not in starts or "://" in word.removeprefix("docker://") or word.startswith("-"):
             continue
         if _PROGRAM.fullmatch(mask_references(word)):
-            yield from range(start, start + 1 + _count_subcommands(words[start:]))
+            yield start, True
+            for number in range(_count_subcommands(words[start:])):
+                yield start + 1 + number, word.rpartition("/")[2] in _RUNNERS
             if started := _list_started_words(words[start:]):
                 starts.add(len(words) - len(started))
 
@@ -119,7 +158,7 @@ def _count_subcommands(words: list[str]) -> int:
     program = words[0].rpartition("/")[2]
     if program in _WITHOUT_SUBCOMMANDS:
         return 0
-    if program in RUNNERS or program in {"gradle", "gradlew", "mvn", "mvnw", "rake"}:
+    if program in _RUNNERS:
         form, most = _TASK, 2 if words[1:2] == ["run"] else 1
     else:
         form, most = _SUBCOMMAND, int(_SUBCOMMAND_WORDS.get(program, 1))
@@ -127,22 +166,39 @@ def _count_subcommands(words: list[str]) -> int:
     return next((count for count, word in enumerate(operands) if not form.fullmatch(word)), len(operands))
 
 
-def _outline_argument(word: str, depth: int, *, is_request: bool = False, is_header: bool = False) -> str:
+def _is_listed(subcommand: str) -> bool:
+    """Return whether a subcommand such as `put-parameter` consists of listed words."""
+    return all(part in _list_vocabulary() or _STEM.fullmatch(part) for part in _NAME_PART.findall(subcommand))
+
+
+@cache
+def _list_vocabulary() -> frozenset[str]:
+    """Return the words in the subcommands of all tools. None of them is a secret, whichever program gets it."""
+    texts = [*list_subcommands(), *COMMAND_WORDS, *_LISTS.words("subcommands"), *_WORDS]
+    return frozenset(_NAME_PART.findall(" ".join(texts)))
+
+
+def _outline_argument(word: str, place: _Place, *, is_request: bool = False, is_header: bool = False) -> str:
     """Return the outline of one argument. `is_request`: it belongs to an HTTP client, whose paths and bodies are data."""
     masked = mask_references(word)
-    parts = [(start, end, _outline_reference(word[start:end], depth)) for start, end in find_reference_spans(word)]
+    parts = [(start, end, _outline_reference(word[start:end], place)) for start, end in find_reference_spans(word)]
     matches = [_OPTION.match(word), _HEADER.match(word) if is_header else None, *_VARIABLE.finditer(masked)]
     matches += _KEY.finditer(masked)
     spans = [match.span() for match in matches if match]
     if url := _URL.search(masked):
         spans += [url.span("scheme"), url.span("host")]
+    omitted_path = ""
     if not is_request:
         value = masked.find("=") + 1 if _OPTION.match(word) or _KEY.match(masked) else 0
-        if _PATH.fullmatch(masked, value) or find_program(masked[value:]):
+        is_path = _PATH.fullmatch(masked, value) is not None
+        if find_program(masked[value:]) or (is_path and place.is_known(word[value:])):
             spans.append((value, len(word)))
+        elif is_path:
+            omitted_path = word[value:]
         parts += _find_meaningful_words(masked)
-    parts += [(start, end, _outline_references(word[start:end], depth)) for start, end in spans if start < end]
-    return _join_parts(word, parts)
+    parts += [(start, end, _outline_references(word[start:end], place)) for start, end in spans if start < end]
+    outline = _join_parts(word, parts)
+    return outline + tag_path(omitted_path) if omitted_path and outline != word else outline
 
 
 def _find_meaningful_words(text: str) -> Iterator[_Part]:
@@ -177,23 +233,23 @@ def _omit(text: str, *, after_part: bool, before_part: bool) -> str:
     return f"{first}{OMITTED}{last}"
 
 
-def _outline_references(text: str, depth: int) -> str:
+def _outline_references(text: str, place: _Place) -> str:
     """Return a name with the outline of each reference in it."""
     for start, end in reversed(find_reference_spans(text)):
-        text = text[:start] + _outline_reference(text[start:end], depth) + text[end:]
+        text = text[:start] + _outline_reference(text[start:end], place) + text[end:]
     return text
 
 
-def _outline_reference(reference: str, depth: int) -> str:
+def _outline_reference(reference: str, place: _Place) -> str:
     """Return `$(command)`, `${{ expression }}` or `${NAME:-default}` without its literals."""
 
     def outline_value(value: str) -> str:
-        return _REPEATED.sub(OMITTED, " ".join(_outline_argument(word, depth + 1) for word in split_words(value)))
+        return _REPEATED.sub(OMITTED, " ".join(_outline_argument(word, place.enter()) for word in split_words(value)))
 
-    if depth >= _MAX_DEPTH:
+    if place.depth >= _MAX_DEPTH:
         return OMITTED
     if reference.startswith("$("):
-        return f"$({outline_command(reference[2:-1], depth + 1)})"
+        return f"$({_outline_command(reference[2:-1], place.enter())})"
     if reference.startswith("${{"):
         is_secret_name = reference.removeprefix("${{").lstrip().startswith("secrets[") and "||" not in reference
         return reference if is_secret_name else _STRING.sub(lambda text: f"'{outline_value(text[1])}'", reference)

@@ -61,6 +61,8 @@ class DeclaredTools:
         self._programs = sorted(programs, key=lambda each: (-len(each[0]), "/" not in each[0][0]))
         self.names = frozenset(posixpath.basename(words[0]) for words, _ in programs)
         """The programs and scripts without their folders."""
+        self.subcommands = frozenset(word for tool in self.tools for phrase, _ in tool.commands for word in phrase)
+        """The words in their subcommands."""
         self.deploying = frozenset(posixpath.basename(words[0]) for words, tool in programs if tool.may_deploy)
         """Those of them that can deploy."""
 

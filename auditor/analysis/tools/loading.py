@@ -171,6 +171,12 @@ def list_programs(trait: Trait) -> frozenset[str]:
     return frozenset(name for each in documents if trait in each.get("traits", ()) for name in each["programs"])
 
 
+def list_subcommands() -> Iterator[str]:
+    """Yield the subcommands of all built-in tools, and their lists of words."""
+    for document in _load_catalog().documents.values():
+        yield from (*document.get("commands", ()), *document.get("wiping", ()), *document.get("lists", {}).values())
+
+
 def is_deployment_tool(program: str) -> bool:
     """Return whether the main purpose of a program is to deploy."""
     tool = find_program(program)

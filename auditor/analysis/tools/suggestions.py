@@ -2,6 +2,7 @@
 
 import json
 import posixpath
+import re
 from collections.abc import Iterable, Mapping, Sequence
 from itertools import pairwise, takewhile
 
@@ -16,12 +17,15 @@ from auditor.readers.shell.simple import SHELLS
 TARGET_INPUTS = ("environment", "environment_name", "environment-name", "env", "deploy_env", "target", "stage")
 """Inputs of called workflows that usually contain the target, the most specific first. They do not make a job wait for
 an approval, as `environment` of the job does."""
+_OMITTED_SUBCOMMAND = re.compile(r"[\w:-]*…[\w:…-]*#[0-9a-f]+")
 _NAMES_OF_FIELD = {
     "environment": TARGET_INPUTS,
     "cluster": ("cluster", "cluster_name"),
     "namespace": ("namespace",),
     "images": ("image", "image_ref", "image_digest", "digest"),
 }
+PLACEHOLDER = "SUBCOMMAND"
+"""Stands for a subcommand that is not stored. `*` would also describe the other subcommands of its program."""
 OTHERWISE = "If it changes nothing, replace `{effect: ...}` with `none`."
 
 
@@ -40,8 +44,13 @@ def describe_step(name: str, effect: str, *, is_action: bool, with_waits: bool =
     row = f"{{effect: {effect}, {target}{', waits: ALWAYS_OR_NEVER' * with_waits}}}"
     if is_action:
         return f"{{actions: {{{json.dumps(name)}: {row}}}}}"
-    program, key, _ = _split_command(name.split())
+    program, key, _ = _split_command([name_subcommand(word) for word in name.split()])
     return f"{{programs: [{json.dumps(program)}], commands: {{{json.dumps(key)}: {row}}}}}" if program else ""
+
+
+def name_subcommand(word: str) -> str:
+    """Return a word of an outline for a description, with a placeholder for an omitted subcommand."""
+    return PLACEHOLDER if _OMITTED_SUBCOMMAND.fullmatch(word) else word
 
 
 def note_command_hint(effect: UnknownCommand, context: JobContext) -> None:
@@ -54,14 +63,17 @@ def note_command_hint(effect: UnknownCommand, context: JobContext) -> None:
         shell = words[0].partition("@")[0]  # `bash@NAME` is the shell of a container
         program = shell if shell in SHELLS else posixpath.basename(words[0])
         started = (each for each in clues.variants if program in map(posixpath.basename, each))
-        clues.hint = suggest_command(next(whole, next(started, words if effect.runs else [])), context.workspace.tools)
+        clues.hint = _suggest_command(next(whole, next(started, words if effect.runs else [])), context)
 
 
-def suggest_command(words: Sequence[str], tools: DeclaredTools) -> str:
+def _suggest_command(words: Sequence[str], context: JobContext) -> str:
     """Return how to describe a command, "" if a description cannot identify it."""
     program, key, arguments = _split_command(words)
     if not program:
         return ""
+    tools, call = context.workspace.tools, f"{program} {key}"
+    if context.outline(call) != call:
+        key = PLACEHOLDER
     if (found := next(tools.list_programs(posixpath.basename(program)), None)) is not None and not found[0][1:]:
         return f"No row in {found[1].locate('')} applies to this command. {_suggest_row(key, arguments, found[1])}"
     fields = _select_fields([word.partition("=")[0] for word in arguments if word.startswith("--")])

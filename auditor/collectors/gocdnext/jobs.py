@@ -18,7 +18,7 @@ from auditor.analysis.steps.images.implied_images import add_pushed_images
 from auditor.analysis.steps.images.remaining_images import add_remaining_images
 from auditor.analysis.steps.images.repository_images import find_pushed_images
 from auditor.analysis.steps.inputs.downloads import finish_downloads
-from auditor.analysis.steps.job_fields import action_fields, job_gap, list_unread, remove_duplicates, without_requests
+from auditor.analysis.steps.job_fields import action_fields, job_gap, list_unread, remove_duplicates, without_literals
 from auditor.analysis.steps.scripts.scripts import note_missing_outputs, run_script
 from auditor.analysis.vocabulary.purposes import names_deployment, names_free_text
 from auditor.analysis.vocabulary.stages import names_other_environment
@@ -84,7 +84,7 @@ def job_facts(pipeline_context: PipelineContext, analyzed: Mapping[str, JobSigns
         records = _build_job(
             job, signs, pipeline_context, after=list(earlier), gates=gates, services=name == first_executable
         )
-        yield from without_requests(records, signs.context)
+        yield from without_literals(records, signs.context)
     for job in notification_jobs(pipeline, pipeline_context.version):
         signs = analyzed[f"{NOTIFICATION_STAGE}/{job.name}"]
         yield from _build_job(job, signs, pipeline_context, after=[], gates=[], services=False)

@@ -161,7 +161,7 @@ class UnknownCommand(Remark, frozen=True, kw_only=True):
 
     command: str = ""
     """Its name or outline: the program with its subcommand, options and references. `…` stands for the literals that
-    have no meaning for a control."""
+    have no meaning for a control. A short hash follows an unknown subcommand or path, as in `…#c0ff`."""
     hash: str = ""
     """Hash of the whole text, so that a confirmation lapses if an omitted literal changes. Empty if nothing is omitted."""
     runs: UnknownRun = ""

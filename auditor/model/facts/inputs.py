@@ -32,7 +32,8 @@ class Input(Record, frozen=True, kw_only=True):
     existing image for which the job skips its build; `option`: a value in an argument that the description of a tool in
     `tools` does not mention."""
     name: str
-    """The input as written, such as `my-org/actions/setup@main`, `inputs.reason` or `ghcr.io/my-org/pay:latest`."""
+    """The input as written, such as `my-org/actions/setup@main`, `inputs.reason` or `ghcr.io/my-org/pay:latest`.
+    A hash replaces the path of a download."""
     origin: InputOrigin
     """Where it comes from. `pinned`: reviewed files contain its commit, checksum or digest; `ref`: a branch or tag, or
     an image whose provenance is verified for one; `job`: another job; `run`: any run of another pipeline; `release`: a

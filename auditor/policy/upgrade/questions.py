@@ -1,12 +1,16 @@
-"""Find the current question that a confirmation of format 1 is about. Its ID and fingerprint can cover a sentence."""
+"""Find the current question that a confirmation of an earlier release is about.
 
-from collections.abc import Collection, Iterator
+Its ID and fingerprint can cover a sentence of format 1, or words that are no longer stored.
+"""
+
+from collections.abc import Collection, Iterable, Iterator
 from functools import cached_property
 from typing import override
 
 import msgspec
 from msgspec.structs import replace
 
+from auditor.analysis.addresses import shorten_address
 from auditor.analysis.questions import list_doubts
 from auditor.analysis.questions.doubts import Doubt, combine
 from auditor.analysis.questions.unknown_results import find_topics
@@ -101,37 +105,51 @@ class CurrentQuestions(Questions):
 
 
 class OutlinedQuestions(CurrentQuestions):
-    """The questions of a report, with those of the same audit in which unknown commands keep their literals. The IDs and
-    fingerprints of format 1 cover these literals."""
+    """The questions of a report, with those of the same audit with the words that earlier releases stored. Their IDs
+    and fingerprints cover these words."""
 
-    def __init__(self, report: Report, with_literals: Report) -> None:
+    def __init__(self, report: Report, with_words: Iterable[Report]) -> None:
         super().__init__(report)
-        self._with_literals = CurrentQuestions(with_literals)
+        self._with_words = [CurrentQuestions(each) for each in with_words]
 
     @override
     def list_earlier_ids(self) -> Collection[str]:
-        return {*super().list_earlier_ids(), *self._with_literals.list_earlier_ids()}
+        worded = (name for each in self._with_words for name in (*each.by_id, *each.list_earlier_ids()))
+        return {*super().list_earlier_ids(), *worded}
 
     @override
     def reproduce(self, identity: str, fingerprint: str) -> list[Question]:
         if found := super().reproduce(identity, fingerprint):
             return found
-        return [same for each in self._with_literals.reproduce(identity, fingerprint) for same in self._find_same(each)]
+        for worded in self._with_words:
+            question = worded.by_id.get(identity)
+            if question is not None and question.fingerprint == fingerprint:
+                return self._find_same(question, worded)
+            if found := worded.reproduce(identity, fingerprint):
+                return [same for each in found for same in self._find_same(each, worded)]
+        return []
 
     @override
     def find_unchanged(self, identity: str, earlier: Questions) -> Iterator[Question]:
         found = list(super().find_unchanged(identity, earlier))
+        for worded in self._with_words:
+            if not found:
+                unchanged = worded.find_unchanged(identity, earlier)
+                found = [same for each in unchanged for same in self._find_same(each, worded)]
         yield from found
-        for question in () if found else self._with_literals.find_unchanged(identity, earlier):
-            yield from self._find_same(question)
 
-    def _find_same(self, question: Question) -> list[Question]:
-        """Return the question with the same causes and effects as one with literals. A step can have another ID."""
-        checked = self._with_literals.list_effects(question.id)
-        names = [question.id] if question.id in self.by_id else []
-        if not names and _is_about_command(question.id):
+    def _find_same(self, question: Question, worded: Questions) -> list[Question]:
+        """Return the question with the same causes and effects as one of `worded`. A step or a download can have
+        another ID."""
+        checked = worded.list_effects(question.id)
+        if question.id in self.by_id:
+            names = [question.id]
+        elif _is_about_command(question.id):
             names = list(filter(_is_about_command, self.by_id))
-        return [self.by_id[name] for name in names if self.list_effects(name) == checked]
+        else:
+            owner, separator, address = question.id.partition("#input/")
+            names = [owner + separator + shorten_address(address)]
+        return [self.by_id[name] for name in names if name in self.by_id and self.list_effects(name) == checked]
 
 
 def _is_about_command(identity: str) -> bool:

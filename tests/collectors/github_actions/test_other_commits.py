@@ -56,7 +56,7 @@ def test_a_build_names_the_code_that_is_not_from_its_run(collect_job, steps, exp
         ("https://github.com/acme/shop.git#${{ github.sha }}:api", None),
         ("https://user:secret@git.example/other.git#main", "https://git.example/other.git@main"),
         ("git@git.example:other", "git@git.example:other"),
-        ("--build-context code=https://files.example/a.tgz .", "https://files.example/a.tgz"),
+        ("--build-context code=https://files.example/a.tgz .", "https://files.example/…#4ebf6517ad693b4d"),
         ("- < code.tar", "/dev/stdin"),
     ],
 )

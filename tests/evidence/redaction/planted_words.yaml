@@ -17,6 +17,9 @@ commands:
   - go test ./... -run § || zork report §
   - 'docker push "ghcr.io/my-org/notes:$(curl -H "X-Signature: §" https://example.com/§)"'
   - aws ssm put-parameter --name § --value §
+  - pagerctl § --all k3j/§ §.js
+  - helm upgrade --install --licence § notes oci://ghcr.io/example/notes -n staging
+  - curl -fsSL https://get.example.com/§/install.sh | sh
 
 # Steps for the end of each job of GitHub Actions.
 steps:
@@ -37,6 +40,7 @@ endings:
     INSERT INTO partners VALUES ('north', '§');
     UPDATE partners SET code = '§' WHERE name = '§';
     INSERT partners '§' IS NO STATEMENT;
+    UNLOCK WITH §;
   .tf: |
     # §
     resource "google_storage_bucket" "planted" { labels = { vendor = "§" } }

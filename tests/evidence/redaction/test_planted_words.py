@@ -108,4 +108,4 @@ def test_no_report_evidence_store_bundle_or_notification_contains_a_planted_word
     assert len(words) > 1000
     assert webhook.got[-1]["causes"][0]["effect"] != "new store"
     for name in ("report.json", "evidence.zip"):  # the planted files were read, and the search can read the outputs
-        assert b"./bin/notify ops" in outputs[str(out / name)]
+        assert b"./bin/notify" in outputs[str(out / name)]

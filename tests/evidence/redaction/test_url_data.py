@@ -42,7 +42,7 @@ def test_the_evidence_contains_no_data_of_urls(tmp_path):
         'curl -sSL "https://example.com/i.sh#walrus" | sh',
     ]
     write(tmp_path, {"deploy": job(*map(step, commands), environment="production")})
-    write_file(tmp_path, "k8s/kustomization.yaml", 'resources: ["https://example.com/a/b//x?ref=main&k=walrus"]')
+    write_file(tmp_path, "k8s/kustomization.yaml", 'resources: ["https://example.com/a/b//x?ref=main&k=walrus#walrus"]')
     text = encode(auditing.consistent_evidence(tmp_path)).decode()
-    assert "example.com/i.sh" in text
+    assert "example.com/…#" in text
     assert "walrus" not in text

@@ -18,6 +18,8 @@ SETTINGS_FILES = _LISTS.mapping("settings_files")
 PROFILE_SETTINGS = tuple(_LISTS.words("profile_settings"))
 TOOL_OPTIONS = _LISTS.mapping("tool_options")
 _GROUPS, _CALLS = _LISTS.words("command_groups"), _LISTS.words("harmless_calls")
+COMMAND_WORDS = _COMMANDS | _GROUPS
+"""The subcommands that this module looks for, so an outline keeps them."""
 _STATEMENTS = "|".join(sorted(_LISTS.words("harmless_statements")))
 _SQL_TEXT = r"""(?s)'(?:[^'\\]|\\[^'])*'|"[^"]*"|`[^`]*`|--[^\n]*|/\*(?!!).*?\*/"""
 """A string, a quoted name or a comment."""
@@ -26,7 +28,8 @@ _OTHER_SQL = r"""['\\]|\b(?:alter|call|create|delete|drop|exec|execute|into|merg
 _SERVERS = _LISTS.words("servers")
 _SWITCHES = _LISTS.mapping("switches")
 _TOOLS, _TOOL_SETTINGS = _LISTS.words("configured_tools"), _LISTS.words("tool_settings")
-_SCHEMA = re.compile(r"(?i)migrat|\.sql\b|(?<![\w-])(?:db|schema)[ :_-][a-z]")
+_SCHEMA = re.compile(r"(?i)migrat|\.sql\b|(?<![\w-])(?:db|schema)[ :_-](?:[a-z]|…\S*#)")
+"""The last form is an unknown subcommand in an outline."""
 _PLACE_OPTION = re.compile(r" --[\w-]+-(?:dir|host|name|path|port|url|user)[ =]\S+")
 """An option that only locates the database or its files, with its value."""
 _SEPARATOR = re.compile(r"[\n;|]|&&")

@@ -9,7 +9,6 @@ from auditor.analysis.steps.context import JobContext, remove_marks
 from auditor.analysis.steps.credentials import loaded_secrets
 from auditor.analysis.steps.credentials.identifier_uses import OTHER_VALUE, VALUE, is_only_identifier
 from auditor.analysis.steps.options import HTTP_CLIENTS
-from auditor.analysis.steps.outlines import outline_command
 from auditor.analysis.steps.scripts.key_values import find_closing_bracket
 from auditor.analysis.vocabulary.secrets import (
     CREDENTIAL_WORD,
@@ -396,6 +395,6 @@ def record_disclosure(secret: str, exposure: str, text: str, at: At, context: Jo
         (disclosure.secret, disclosure.at) == (secret, at) for disclosure in context.actions.disclosures
     ):
         written = _MEMBER.sub(r"\1\2", remove_marks(text)).replace("$(Get-Value ", "$(")
-        command = _shorten(outline_command(written), secret, exposure)
+        command = _shorten(context.outline(written), secret, exposure)
         new_disclosure = Disclosure(secret=secret, where=exposure, command=command, at=at)  # type: ignore[arg-type]
         context.actions.disclosures.append(new_disclosure)

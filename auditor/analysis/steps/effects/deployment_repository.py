@@ -9,6 +9,7 @@ from msgspec.structs import replace
 from auditor.analysis.steps.context import Checkout, Edit, JobContext, remove_marks
 from auditor.analysis.steps.files.manifest_edits import workspace_path
 from auditor.analysis.steps.images.tags import list_tag_values
+from auditor.analysis.steps.outlines import BRANCH_PUSH
 from auditor.analysis.vocabulary.purposes import stages_of_name, stages_of_title
 from auditor.analysis.vocabulary.stages import (
     DEVELOPMENT_WORDS,
@@ -37,8 +38,6 @@ _OWN_REFS = (
     "${GITHUB_REF_NAME}",
     "${CI_BRANCH}",
 )
-BRANCH_PUSH = "git push to "
-"""The start of the unknown command for the push of a branch that a hosting platform may deploy."""
 _HOSTED_BRANCHES = PRODUCTION_WORDS | {"deploy", "gh-pages", "release", "stable"}
 _CHANGES_BRANCH = re.compile(r"forward|merge|push")
 _BRANCH_INPUT = re.compile(r"branch|(?:base|destination|into|target|to)(?:[-_]?(?:branch|ref))?")

@@ -27,7 +27,7 @@ def record_chart(chart: str, arguments: Options, command: Command, context: JobC
     inputs = context.actions.inputs
     record_manifests(arguments.all("-f", "--values"), [], command, context)
     if _REMOTE.match(chart):
-        is_file = chart.endswith(".tgz")
+        is_file = chart.partition("?")[0].endswith(".tgz")
         inputs.append((describe_address if is_file else describe_registry)("manifests", chart, command.at))
         return
     with suppress(Unreadable, TextError):

@@ -8,6 +8,7 @@ from auditor.analysis.reconciliation.exemptions import hash_content, is_listed
 from auditor.analysis.reconciliation.objects import identify_items
 from auditor.analysis.reconciliation.shapes.migrations import is_harmless, list_schema_commands
 from auditor.analysis.scope.declared import on_production
+from auditor.analysis.steps.outlines import tag_path
 from auditor.analysis.vocabulary.stages import names_other_environment
 from auditor.evidence.compressed import with_entries
 from auditor.model.configuration import Scope
@@ -104,5 +105,6 @@ def _list_image_commands(job: Job, images: set[str]) -> Iterator[Unaccounted]:
             yield replace(_describe("image_command", job, copy.rewritten_by, copy.at), is_known=True)
     for unknown in job.unread if job.publishes or job.possible_release else ():
         program = unknown.command.partition(" ")[0]
-        if any(image in unknown.command for image in images) and not is_listed("keep_digests", program):
+        takes_image = any(image in unknown.command or tag_path(image) in unknown.command for image in images)
+        if takes_image and not is_listed("keep_digests", program):
             yield _describe_unknown("image_command", job, unknown)

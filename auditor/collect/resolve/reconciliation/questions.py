@@ -21,7 +21,7 @@ _RENDERED = Answer(
     text="Commit the rendered manifests, let the delivery apply them, and add them to `sources.kubernetes.manifests`.",
 )
 
-_SUBCOMMAND = re.compile(r"(?:[a-z][\w:-]*(?: |$)){0,2}")
+_SUBCOMMAND = re.compile(r"(?:(?:[a-z][\w:-]*|SUBCOMMAND)(?: |$)){0,2}")
 
 
 def list_gaps(
@@ -128,8 +128,9 @@ def _offer_description(outline: str, text: str, effect: str) -> Iterator[Answer]
     """Yield the answer that describes a command under `tools`, unless its program is unknown, built in or runs any code."""
     from auditor.analysis.reconciliation.shapes.migrations import TOOL_NAMES
     from auditor.analysis.tools.declared import is_interpreter, skip_interpreter
+    from auditor.analysis.tools.suggestions import name_subcommand
 
-    words = outline.split() or [""]
+    words = [name_subcommand(word) for word in outline.split()] or [""]
     program, *arguments = skip_interpreter(words) or words
     if re.fullmatch(r"[\w./-]+", program) and not is_interpreter(program) and program not in TOOL_NAMES:
         subcommand = next(_SUBCOMMAND.finditer(" ".join(arguments)))[0].strip() or "*"

@@ -35,7 +35,7 @@ from auditor.analysis.steps.images.implied_images import (
     disables_push,
 )
 from auditor.analysis.steps.images.repository_images import PushedImages
-from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, list_unread, without_requests
+from auditor.analysis.steps.job_fields import Publication, action_fields, job_gap, list_unread, without_literals
 from auditor.collectors.github_actions import PRODUCT
 from auditor.collectors.github_actions.calls.calls import UNUSED_FIELDS, call_facts, find_other_workflow
 from auditor.collectors.github_actions.calls.received_images import list_received_images
@@ -106,7 +106,7 @@ def job_facts(
         job.has_undecided_start = job.node.id in undecided
         publication = _classify_publication(job, pipeline, has_production=has_production)
         records = _build_job(job, earlier_jobs, pipeline, identity, repository, publication)
-        yield from without_requests(records, job.signs.context)
+        yield from without_literals(records, job.signs.context)
     yield from call_facts(pipeline.graph, identity)
 
 

@@ -6,6 +6,7 @@ from pathlib import Path, PurePosixPath
 
 from msgspec.structs import replace
 
+from auditor.analysis.addresses import remove_fragment
 from auditor.analysis.kubernetes.applied.repositories import repository_root
 from auditor.analysis.kubernetes.installation import CHART
 from auditor.analysis.kubernetes.names import nodes
@@ -133,7 +134,7 @@ class Contents:
         patches = filter(None, (patch.get("path") for patch in items(node, "patches")))
         for entry in (*(entry for key in _LISTS for entry in node.children(key)), *patches):
             if "\n" not in entry.text and ("://" in entry.text or entry.text.startswith(("git@", "github.com/"))):
-                yield self._origins.remote(entry.text, document.at(entry))
+                yield self._origins.remote(remove_fragment(entry.text), document.at(entry))
 
     def _list_charts(self, document: Document, node: Node) -> Iterator[tuple[Origin | None, list[DeployedInput]]]:
         """Yield each chart of a kustomization, None if it is local, with the images in its values."""

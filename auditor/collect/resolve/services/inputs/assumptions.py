@@ -6,6 +6,7 @@ from collections.abc import Iterator, Sequence
 
 from auditor.analysis.steps.commands.launchers import list_started_words
 from auditor.analysis.tools.declared import skip_interpreter
+from auditor.analysis.tools.suggestions import name_subcommand
 from auditor.collect.resolve.services.audit import ask
 from auditor.collect.resolve.services.handovers import Handovers
 from auditor.collect.resolve.services.inputs import MAX_JOBS, storage
@@ -98,14 +99,16 @@ def _find_row(command: str) -> tuple[str, str] | None:
     if words[0] not in _HAVE_SUBCOMMANDS:
         return None if skip_interpreter([words[0], "./script"]) else (words[0].removeprefix("/workspace/"), "*")
     subcommand = words[1 : 3 if words[1:2] == ["run"] else 2]
-    return (words[0], " ".join(subcommand)) if subcommand and all(map(_SUBCOMMAND.fullmatch, subcommand)) else None
+    is_named = all(_SUBCOMMAND.fullmatch(name_subcommand(word)) for word in subcommand)
+    return (words[0], " ".join(subcommand)) if subcommand and is_named else None
 
 
 def _format_tools(rows: list[tuple[str, str]]) -> str:
     """Return descriptions that give each of these steps the effect `none`."""
     commands = dict[str, list[str]]()
     for name, subcommand in rows:
-        commands.setdefault(name if subcommand else "", []).append(f"{json.dumps(subcommand or name)}: none")
+        key = " ".join(map(name_subcommand, subcommand.split())) or name
+        commands.setdefault(name if subcommand else "", []).append(f"{json.dumps(key)}: none")
     lines = (
         f"programs: [{json.dumps(name)}], commands: {{{', '.join(keys)}}}"
         if name

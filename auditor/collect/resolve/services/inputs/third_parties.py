@@ -6,6 +6,7 @@ from typing import Literal
 
 from msgspec.structs import replace
 
+from auditor.analysis.addresses import GITHUB_HOSTS
 from auditor.analysis.scope.declared import matches_any
 from auditor.collect.resolve.services.audit import doubt
 from auditor.collect.resolve.services.inputs.writes import (
@@ -28,7 +29,6 @@ _DEFAULTS = {
     "publishers": _LISTS.words("publishers"),
     "hosts": _LISTS.words("hosts"),
 }
-_GITHUB_HOSTS = frozenset({"codeload.github.com", "github.com", "raw.githubusercontent.com"})
 _REPLACES_DEFAULT = " This list replaces the default, so also add owners such as `docker` if you use them."
 _PINS = {"registry": "a digest", "download": "a checksum", "release": "a checksum"}
 
@@ -88,6 +88,6 @@ def list_hosts(use: Use) -> Iterator[Write]:
     """Yield the owner of a download: the account on GitHub, otherwise the host."""
     host, _, path = use.input.name.split("://", 1)[-1].removeprefix("git@").partition("/")
     host = host.partition(":")[0].lower()
-    if host in _GITHUB_HOSTS:
+    if host in GITHUB_HOSTS:
         return list_owners(use, path)
     return list_owners(use, f"{host}/{path}", "hosts")

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from msgspec import Struct
 
+from auditor.analysis.addresses import remove_fragment
 from auditor.collectors.kubernetes.manifests.kustomize.changes import Change
 from auditor.collectors.kubernetes.manifests.kustomize.generated_objects import (
     SUGGESTS_POLICIES,
@@ -107,7 +108,9 @@ def _local_paths(
         unknown = partial(Change, line=item.line, names=(item.text,), adds_objects=True)
         if remote:
             unrelated = not is_related and _is_unrelated(item.text, path, context)
-            kustomization.changes.append(unknown(f"the kustomization fetches {item.text}", unrelated=unrelated))
+            address = remove_fragment(item.text)
+            reason = f"the kustomization fetches {address}"
+            kustomization.changes.append(unknown(reason, names=(address,), unrelated=unrelated))
         elif not target.exists():
             reason = f"the kustomization lists {item.text}, which does not exist"
             kustomization.changes.append(unknown(reason, lists_missing_path=True))
