@@ -21,6 +21,7 @@ from auditor.api.upgrade.entries import Outcome, upgrade_entries
 from auditor.api.upgrade.people import describe_former_people
 from auditor.config.shared_edits import rename_confirmations
 from auditor.errors import StoreError
+from auditor.evidence.context import StoredWords
 from auditor.evidence.redaction import without_secrets
 from auditor.evidence.upgrade import EARLIER_FORMAT, read_format
 from auditor.model.evidence import Evidence
@@ -97,7 +98,7 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
         FormerSubjects(evidence).spell_question,
         earlier=saved.get(EARLIER_FORMAT),
         later=saved.get(FORMAT),
-        with_literals=_audit_with_literals(project, evidence, audit, runtime),
+        with_words=_audit_with_words(project, evidence, audit, runtime),
     )
     changed = []
     if converted := conversions.converted:
@@ -110,10 +111,11 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
     return Outcome(changed, conversions.describe_rest())
 
 
-def _audit_with_literals(project: Project, evidence: Evidence, audit: Report, runtime: Runtime) -> Report | None:
-    """Audit again with the whole text of unknown commands. Return None if no confirmation can depend on it."""
+def _audit_with_words(project: Project, evidence: Evidence, audit: Report, runtime: Runtime) -> list[Report]:
+    """Audit again with the words that earlier releases stored, if a confirmation can depend on them."""
+    if all(line.is_valid for line in audit.confirmations):
+        return []
     has_outlines = any(step.hash for job in evidence.job.values() for step in job.unread)
-    if not has_outlines or all(line.is_valid for line in audit.confirmations):
-        return None
-    whole = collect_project(project, runtime, use_store=False, keeps_literals=True)
-    return run_policies(whole, project.library, runtime)
+    forms: list[StoredWords] = ["2.0.0", "all"] if has_outlines else ["2.0.0"]
+    collected = (collect_project(project, runtime, use_store=False, stored_words=form) for form in forms)
+    return [run_policies(each, project.library, runtime) for each in collected]

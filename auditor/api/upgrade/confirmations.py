@@ -25,8 +25,8 @@ _AS_THE_JOB = "Run this command again with the token and the options of the sche
 
 class Conversions:
     """The confirmations of an audit, compared with an `earlier` report of format 1 and a `later` one of the job.
-    `spell` returns the IDs that the question of a confirmation can have after a rename. `with_literals`: the same
-    audit with the whole text of unknown commands."""
+    `spell` returns the IDs that the question of a confirmation can have after a rename. `with_words`: the same
+    audit with the words of commands and addresses that earlier releases stored."""
 
     def __init__(
         self,
@@ -34,11 +34,11 @@ class Conversions:
         spell: Callable[[str], list[str]],
         earlier: Report | None,
         later: Report | None,
-        with_literals: Report | None = None,
+        with_words: Sequence[Report] = (),
     ) -> None:
         self._lines, self._spell = audit.confirmations, spell
         self._earlier = None if earlier is None else Questions(earlier)
-        self._audits = [CurrentQuestions(audit) if with_literals is None else OutlinedQuestions(audit, with_literals)]
+        self._audits: list[CurrentQuestions] = [OutlinedQuestions(audit, with_words)]
         self._audits += [] if later is None else [CurrentQuestions(later)]
         self.converted: dict[int, tuple[str, str]] = {}
         """Index of a confirmation -> its new ID and fingerprint."""
