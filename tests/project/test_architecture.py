@@ -76,6 +76,7 @@ def test_one_module_splits_ids():
     with_other_texts = """
         analysis/steps/inputs/arguments analysis/steps/inputs/git_references collectors/helm/partial/partial_objects
         collectors/repository/codeowners readers/git/ssh_aliases readers/shell/runners/turbo readers/text/redact/__init__
+        analysis/addresses
     """
     splitting = {
         path.relative_to(ROOT / "auditor").with_suffix("").as_posix()
@@ -270,6 +271,7 @@ IMPORTS = {
     "collectors.kubernetes.manifests.(chart_objects|chart_values|engine_charts|installing)": "",
     "collectors.kubernetes.people.(__init__|argo_roles)": "manifests kustomize",
     "collectors.terraform": "terraform",
+    "analysis.addresses": "all",  # each audit compares items
     r"collectors.(__init__|\w+.__init__|repository|schedule)": "all",
     "collectors.((github_actions|gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
     "collectors.kubernetes.namespace_marks": "all",

@@ -11,6 +11,7 @@ STORED = auditing.FIXTURES / "formats"
 CONVERTED = re.compile(
     r"^/schema_version|/earlier$|/reasons/\d+/known$|^/(gaps|assumed)/\d+/topic/(id|known|is_hidden)$"
 )
+REMOVED = re.compile(r"/gate/.+/overrides/\d+$|/hosted_repository/.+/has_pipelines$")
 QUOTED = re.compile(r"^/sources/[^/]+/lines/\d+$|/findings/\d+/(excerpt/\d+|excerpt_start)$")
 """Source lines, which remain only in the stored bytes."""
 
@@ -24,9 +25,11 @@ def unpack(release, name):
 
 def list_lost(stored, again):
     """Return the values of a stored document that its upgraded form lacks. `evidence/upgrade` moves or replaces those
-    in CONVERTED, and removes those in QUOTED."""
+    in CONVERTED, and removes those in QUOTED and REMOVED."""
     lost = list_values(stored) - list_values(again)
-    return {(path, value) for path, value in lost if not (CONVERTED.search(path) or QUOTED.search(path))}
+    return {
+        (path, value) for path, value in lost if not any(each.search(path) for each in (CONVERTED, QUOTED, REMOVED))
+    }
 
 
 def list_values(value, path=""):

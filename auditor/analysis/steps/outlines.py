@@ -102,7 +102,7 @@ def _outline_command(command: str, place: _Place) -> str:
         if index in names and (names[index] or _is_listed(word) or place.is_known(word)):
             outlines.append(_outline_references(word, place))
         elif index in names:
-            outlines.append(_outline_argument(word, place).partition("#")[0] + tag_omitted(word))
+            outlines.append(_outline_argument(word, place).removesuffix(tag_path(word)) + tag_omitted(word))
         elif word in _SCHEMES and words[index - 1].endswith(":"):
             outlines.append(word)
         else:

@@ -147,8 +147,8 @@ class OutlinedQuestions(CurrentQuestions):
         elif _is_about_command(question.id):
             names = list(filter(_is_about_command, self.by_id))
         else:
-            owner, separator, address = question.id.partition("#input/")
-            names = [owner + separator + shorten_address(address)]
+            address = local_name(question.id).removeprefix("input/")
+            names = [question.id.removesuffix(address) + shorten_address(address)]
         return [self.by_id[name] for name in names if name in self.by_id and self.list_effects(name) == checked]
 
 

@@ -386,4 +386,4 @@ def test_invalid_trusted_owners_are_rejected(tmp_path, owners):
 def test_the_name_of_a_download_contains_no_login(tmp_path, scheme):
     jobs = collect(tmp_path, deploy(f"curl -s {scheme}ci:hunter2@example.com/install.sh | sh")).job.values()
     names = [each.name for job in jobs for each in job.inputs or () if each.origin == "download"]
-    assert names == [f"{scheme}example.com/install.sh"]
+    assert [name.partition("#")[0] for name in names] == [f"{scheme}example.com/…"]
