@@ -20,7 +20,7 @@ LOST = ["users.mail"]
         (MADE, f"\\set ON_ERROR_STOP on\n\\echo begins\n{DROP}", LOST, []),
         (MADE, f"\\set table users\n{DROP}", LOST, ["`\\set`"]),
         (MADE, f"\\i more.sql\n{DROP}", LOST, ["`\\i`"]),
-        (MADE, "{{ statement }}\nDROP TABLE users;", [], ["`__statement__ DROP"]),
+        (MADE, "{{ statement }}\nDROP TABLE users;", [], ["`… DROP TABLE users`"]),
         (MADE, f"{DYNAMIC}\n{DROP}", LOST, [""]),
         (MADE, f"{DROP}\nSELECT 'open", LOST, ["not closed"]),
     ],
