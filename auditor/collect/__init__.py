@@ -29,7 +29,7 @@ from auditor.collect.settings import check_logins
 from auditor.collectors import chart_renderer, post_renderer
 from auditor.config import Configuration
 from auditor.config.renames import follow_renames
-from auditor.evidence.context import CollectContext
+from auditor.evidence.context import CollectContext, StoredWords
 from auditor.model.evidence import Assumed, Evidence, Period
 from auditor.policy.current_people import CurrentPeople
 from auditor.policy.library import Library
@@ -59,7 +59,7 @@ def collect(
     stored_runs: Callable[[], StoredRuns | None] = lambda: None,
     find_permitted: FindPermitted = lambda _: {},
     find_changes: FindChanges = lambda _: {},
-    keeps_literals: bool = False,
+    stored_words: StoredWords = "known",
     keeps_titles: bool = False,
 ) -> Evidence:
     """Return everything that the configured sources contain. Unreadable sources become gaps.
@@ -67,10 +67,10 @@ def collect(
     `only`: names of the sources to read, all if empty. `probe`: send test Pods to clusters, if the configuration defines
     them. `assumed`: assumptions that the configuration contains. `stored_runs`: opens the runs with which access reviews
     and leavers are checked. `find_permitted` and `find_changes` look up the permissions and approvals in earlier runs.
-    `keeps_literals`: as in `CollectContext`. `keeps_titles`: keep the titles of changes, for evidence that is not stored.
+    `stored_words`: as in `CollectContext`. `keeps_titles`: keep the titles of changes, for evidence that is not stored.
     Raises ConfigurationError and UsageError.
     """
-    request = _Request(library, as_of, only, probe, answers, progress, reader or Reader(), keeps_literals, keeps_titles)
+    request = _Request(library, as_of, only, probe, answers, progress, reader or Reader(), stored_words, keeps_titles)
 
     def run_steps(request: _Request) -> Evidence:
         collection = _read_sources(request, configuration, assumed)
@@ -110,7 +110,7 @@ class _Request(Struct, frozen=True):
     """Receives the name of the source or step that starts."""
     reader: Reader
     """Runs the collectors."""
-    keeps_literals: bool
+    stored_words: StoredWords
     keeps_titles: bool
     people: CurrentPeople = CurrentPeople()
     """Who can request and approve a waiver. By default, everyone."""
@@ -274,7 +274,7 @@ def _create_context(request: _Request, plan: Plan, redirected: Mapping[str, str]
         period=_audit_period(tasks, as_of),
         products=frozenset(task.collector.PRODUCT for task in tasks),
         older=bool(settings.parameter(settings.OLDER_PARAMETER, configuration.resolved, library)),
-        keeps_literals=request.keeps_literals,
+        stored_words=request.stored_words,
         omits_titles=not (request.keeps_titles or settings.evaluates_titles(library)),
         required_people=settings.parameter(settings.PEOPLE_PARAMETER, configuration.resolved, library) or 2,
         merge_waivers=[waiver for waiver in merge_waivers if not request.people.find_fault(waiver)],

@@ -76,6 +76,7 @@ def test_one_module_splits_ids():
     with_other_texts = """
         analysis/steps/inputs/arguments analysis/steps/inputs/git_references collectors/helm/partial/partial_objects
         collectors/repository/codeowners readers/git/ssh_aliases readers/shell/runners/turbo readers/text/redact/__init__
+        analysis/addresses
     """
     splitting = {
         path.relative_to(ROOT / "auditor").with_suffix("").as_posix()
@@ -89,7 +90,7 @@ def test_process_wide_caches_have_a_limit_in_bytes():
     """Results that depend on audited content belong in `text_cache` or `memo`, not in a cache of `functools`."""
     with_keys_from_package_or_settings = """
         frameworks.rules_of installation._authenticate_installation catalogue.load_manifests schema.file_schema
-        plugins._inputs_by_variable evidence.fields check.deprecations fields._fields decode._fields serialize._fields
+        plugins._inputs_by_variable evidence.fields fields._fields decode._fields serialize._fields
         loading.load_hook loading.load_tool prepared._hash_file sources._names sources._describe calls._load
         exemptions.list_words fields._list_parents empty_fields._list_fields
     """
@@ -270,6 +271,7 @@ IMPORTS = {
     "collectors.kubernetes.manifests.(chart_objects|chart_values|engine_charts|installing)": "",
     "collectors.kubernetes.people.(__init__|argo_roles)": "manifests kustomize",
     "collectors.terraform": "terraform",
+    "analysis.addresses": "all",  # each audit compares items
     r"collectors.(__init__|\w+.__init__|repository|schedule)": "all",
     "collectors.((github_actions|gocdnext|terraform).discovery|(helm|kubernetes).presence)": "all",
     "collectors.kubernetes.namespace_marks": "all",
