@@ -16,7 +16,6 @@ from auditor.evidence import compressed
 from auditor.evidence.compressed import PackedRecords
 from auditor.evidence.consistency import inconsistencies
 from auditor.evidence.upgrade import upgrade_json
-from auditor.evidence.upgrade.removed_fields import decode_stored, select_current_gaps
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.place import Source
 from auditor.model.record import Fact
@@ -136,20 +135,20 @@ def decode_records(data: bytes) -> Evidence:
     if unknown := fields["live"].keys() - KINDS.keys():
         raise EvidenceError(f"live: unknown fact type `{min(unknown)}`")
     try:
-        fields["live"] = Facts(**{kind: _pack(kind, records) for kind, records in fields["live"].items()})
-        for name in PACKED:
-            fields[name] = _pack(name, fields[name])
+        fields["live"] = Facts(**{kind: _pack(KINDS[kind], records) for kind, records in fields["live"].items()})
+        for name, kind in PACKED.items():
+            fields[name] = _pack(kind, fields[name])
     except msgspec.ValidationError:
         msgspec.json.decode(data, type=Evidence)
         raise
-    fields["gaps"] = select_current_gaps(fields["gaps"])
     return Evidence(**fields)
 
 
-def _pack(kind: str, records: _Records) -> PackedRecords[Any]:
-    packed = PackedRecords(PACKED[kind])
-    for identity, record in decode_stored(kind, PACKED[kind], records):
-        packed.add(identity, record)
+def _pack(kind: type[Any], records: _Records) -> PackedRecords[Any]:
+    decoder = msgspec.json.Decoder(kind)
+    packed = PackedRecords(kind)
+    for identity, record in records.items():
+        packed.add(identity, decoder.decode(record))
     return packed
 
 

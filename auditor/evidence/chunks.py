@@ -19,7 +19,6 @@ import msgspec
 
 from auditor import evidence as documents
 from auditor.evidence.compressed import PackedRecords, encode
-from auditor.evidence.upgrade.removed_fields import decode_stored, select_current_gaps
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.gap import Gap
 from auditor.model.ids import container_finder
@@ -183,12 +182,11 @@ def join_evidence(tree: Tree, head: Mapping[str, Any], read: Read) -> Evidence:
             if kind not in documents.PACKED:
                 raise msgspec.ValidationError(f"unknown fact type `{kind}`")
             facts = maps[name] if kind == name else live.setdefault(kind, PackedRecords(KINDS[kind]))
-            stored = msgspec.json.decode(records, type=dict[str, msgspec.Raw])
-            for identity, record in decode_stored(kind, documents.PACKED[kind], stored):
+            record_type: Any = documents.PACKED[kind]
+            for identity, record in msgspec.json.decode(records, type=dict[str, record_type]).items():
                 facts.add(identity, record)
     evidence = msgspec.json.decode(encode(fields | {"sources": {}, "gaps": []}), type=Evidence)
-    current_gaps = select_current_gaps(_restore_order(tree, "gaps", gaps))
-    return msgspec.structs.replace(evidence, gaps=current_gaps, live=Facts(**live), **maps)
+    return msgspec.structs.replace(evidence, gaps=_restore_order(tree, "gaps", gaps), live=Facts(**live), **maps)
 
 
 def join_report(tree: Tree, head: Mapping[str, Any], read: Read, beside: Report | None = None) -> Report:

@@ -8,6 +8,7 @@ from typing import Any, get_args
 import msgspec
 from msgspec.structs import astuple
 
+from auditor.evidence.upgrade.removed_fields import REMOVED_FIELDS
 from auditor.evidence.views import observed_containers, split_by_origin
 from auditor.model.configuration import Production
 from auditor.model.control import SEVERITIES, Aspect
@@ -136,6 +137,8 @@ def _gap_problems(evidence: Evidence) -> Iterator[str]:
     containers = {*evidence.containers, ORGANIZATION}
     for number, gap in enumerate(evidence.gaps):
         kind, _, field = gap.kind.partition(".")
+        if gap.kind in REMOVED_FIELDS:
+            continue
         if gap.kind not in _SCOPE and (kind not in KINDS or (field and field.partition(".")[0] not in fields(kind))):
             yield f"gaps[{number}]: unknown fact type or field {clip(gap.kind)}"
         if not gap.path:

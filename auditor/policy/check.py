@@ -26,7 +26,7 @@ INPUT = frozenset({*KINDS, "as_of", "period", "scope"})
 REQUIRED_TESTS = ("test_pass_", "test_fail_", "test_unknown_")
 
 _KIND_OF = {record: kind for kind, record in KINDS.items()}
-_REMOVED = {(KINDS[kind], name) for kind, (name, _) in REMOVED_FIELDS.items()}
+_REMOVED = {(KINDS[kind], name) for kind, name in (each.split(".") for each in REMOVED_FIELDS)}
 _TESTS = re.compile(r"^(test_[a-z0-9_]+)\b", re.MULTILINE)
 
 
@@ -122,7 +122,8 @@ def _removed_fields(control: Control, library: Library) -> Iterable[PolicyError]
     record, so each field of this name counts if it can belong to no other fact that the control reads."""
     kinds = {kind.partition(".")[0] for kind in control.kinds()}
     libraries = library.modules.keys() - library.ours - {each.path for each in library.controls.values()}
-    for kind, (name, instead) in REMOVED_FIELDS.items():
+    for removed, instead in REMOVED_FIELDS.items():
+        kind, name = removed.split(".")
         has_namesake = any(name in KINDS[other].__struct_fields__ for other in kinds & KINDS.keys())
         is_only_meaning = kind in kinds and not has_namesake
         for path in [control.path, *libraries]:
@@ -130,7 +131,7 @@ def _removed_fields(control: Control, library: Library) -> Iterable[PolicyError]
             typed = {each.line: each.record for each in fields.read_fields(source) if each.field == name}
             for line in fields.find_accesses(source, name):
                 if typed.get(line) is KINDS[kind] or (line not in typed and is_only_meaning):
-                    yield LintError(path, line, 0, "fields", f"`{kind}.{name}` was removed. Read `{instead}` instead")
+                    yield LintError(path, line, 0, "fields", f"`{removed}` was removed. Read `{instead}` instead")
 
 
 def _fields(path: str, source: str) -> Iterable[PolicyError]:

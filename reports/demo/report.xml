@@ -1255,8 +1255,8 @@ https://github.example.com/my-org/shop/settings/branches: For branch `main`, eve
 How to fix it: Turn on "Do not allow bypassing the above settings" for branch `main` under Settings &gt; Branches of my-org/shop.
 
     gh api -X POST https://api.github.example.com/repos/my-org/shop/branches/main/protection/enforce_admins</failure></testcase>
-    <testcase classname="branches.conventional_titles" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="The title of a merged change does not state its type. The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`." type="low">The title of a merged change does not state its type
-https://github.example.com/my-org/shop/pulls?q=is:merged: The title of pull request 7, `Rename customers (#7)`, does not begin with a type such as `fix:`.
+    <testcase classname="branches.conventional_titles" name="my-org/shop@main/09c1b67427ec (operation)"><failure message="The title of a merged change does not state its type. The title of pull request 7 does not begin with a type such as `fix:`." type="low">The title of a merged change does not state its type
+https://github.example.com/my-org/shop/pulls?q=is:merged: The title of pull request 7 does not begin with a type such as `fix:`.
 How to fix it: Start each pull request title with a type such as `fix:`, and check the title in the pipeline. Then make
 GitHub use this title for the squashed commit: under Settings &gt; General &gt; "Allow squash merging", select
 "Default to pull request title". You cannot rename a merged change, so its finding remains until the

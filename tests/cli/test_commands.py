@@ -116,7 +116,7 @@ def test_reports_in_files(auditor, project):
     assert got.out == ""
     assert "Wrote a.json" in got.err
     assert got.err.splitlines()[-1].startswith("Passed: ")
-    assert json.loads((project / "a.json").read_text())["schema_version"] == "2"
+    assert json.loads((project / "a.json").read_text())["schema_version"] == "3"
     assert (project / "a.html").read_text().startswith("<!doctype html>")
 
 

@@ -48,7 +48,7 @@ def test_a_document_is_converted_once_and_in_a_copy(name):
     stored = read(name)
     original, upgraded = copy.deepcopy(stored), upgrade(stored)
     assert stored == original
-    assert (upgraded["schema_version"], {gap["code"] for gap in upgraded["gaps"]}) == ("2", {"recorded"})
+    assert (upgraded["schema_version"], {gap["code"] for gap in upgraded["gaps"]}) == ("3", {"recorded"})
     assert upgrade(upgraded) is upgraded
 
 
@@ -73,9 +73,9 @@ def test_a_check_loses_its_edited_lines():
 @pytest.mark.parametrize(
     ("document", "hint"),
     [
-        ({"schema_version": "3", "release": "2.4.0"}, "Install `auditor` 2.4.0 or later."),
-        ({"format": "3", "tool": {"version": "3.1.0+g1a2b3c4"}}, "Install `auditor` 3.1.0 or later."),
-        ({"schema_version": "3"}, "Install a later release of `auditor` than"),
+        ({"schema_version": "4", "release": "3.4.0"}, "Install `auditor` 3.4.0 or later."),
+        ({"format": "4", "tool": {"version": "3.1.0+g1a2b3c4"}}, "Install `auditor` 3.1.0 or later."),
+        ({"schema_version": "4"}, "Install a later release of `auditor` than"),
         ({"schema_version": ["1"]}, "no one edited it"),
         ({"schema_version": "1", "containers": {}, "gaps": [{}]}, "It may have been edited"),
     ],

@@ -9,7 +9,7 @@ from tests import auditing
 
 STORED = auditing.FIXTURES / "formats"
 CONVERTED = re.compile(
-    r"^/schema_version|/earlier$|/reasons/\d+/known$|^/(gaps|assumed)/\d+/topic/(id|known|is_hidden)$"
+    r"^/schema_version|^/release$|/earlier$|/reasons/\d+/known$|^/(gaps|assumed)/\d+/topic/(id|known|is_hidden)$"
 )
 REMOVED = re.compile(r"/gate/.+/overrides/\d+$|/hosted_repository/.+/has_pipelines$")
 QUOTED = re.compile(r"^/sources/[^/]+/lines/\d+$|/findings/\d+/(excerpt/\d+|excerpt_start)$")

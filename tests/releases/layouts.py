@@ -23,12 +23,6 @@ print(json.dumps({name: control.frameworks for control in controls for name in (
 """
 
 
-def list_recorded() -> list[str]:
-    """Return the releases with a record, the latest first."""
-    names = [file.parent.name for file in layouts.FOLDER.glob(f"*/{layouts.RECORD}")]
-    return sorted(names, key=lambda name: -len(layouts.list_folders(name)))
-
-
 def list_lost(catalog: sentences.Catalog, current: sentences.Catalog) -> list[str]:
     """Return the sentences of the catalog that the code no longer has, not even in other words."""
     replaced = {old for patterns in sentences.compare_catalogs(catalog, current).values() for old in patterns}
@@ -46,9 +40,11 @@ def update_catalog() -> list[str]:
     catalog, current = json.loads(layouts.CATALOG.read_bytes()), sentences.read_catalog(PACKAGE)
     replaced = sentences.compare_catalogs(catalog, current)
     patterns = {pattern for patterns in current.values() for pattern in patterns}
-    for name in list_recorded():
+    for position, name in enumerate(layouts.list_recorded()):
         record = json.loads((layouts.FOLDER / name / layouts.RECORD).read_bytes())
-        wordings = sentences.update_wordings(record.get("sentences", {}), replaced)
+        # The other records inherit from the latest one, so only their own entries need the new patterns.
+        own = {new: old for new, old in replaced.items() if position == 0 or record["sentences"].keys() & set(old)}
+        wordings = sentences.update_wordings(record["sentences"], own)
         record["sentences"] = {
             pattern: earlier
             for pattern, earlier in sorted(wordings.items())
@@ -62,7 +58,7 @@ def update_catalog() -> list[str]:
 def record_release(name: str, checkout: Path) -> None:
     """Record the files, the tables and the clauses of a checkout, as far as they differ from the release before it."""
     update_catalog()
-    follows = next(each for each in list_recorded() if each != name)
+    follows = next(each for each in layouts.list_recorded() if each != name)
     earlier, folder = Layout(folders=layouts.list_folders(follows)), layouts.FOLDER / name
     for path, content in _read_files(checkout):
         previous = earlier.find_file(path)

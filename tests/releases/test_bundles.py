@@ -16,7 +16,7 @@ from auditor.runs.bundle import layouts, pages, sentences, verifying
 from auditor.runs.bundle.signing import public_key
 from tests.auditing import ROOT
 from tests.releases import bundles, page_edits, rewording
-from tests.releases.layouts import list_lost, list_recorded
+from tests.releases.layouts import list_lost
 from tests.runs.bundle import making, manipulations, upgrades
 
 CHECKS = dict(line.split(maxsplit=1) for line in (bundles.STORED / "checks.txt").read_text().splitlines())
@@ -38,7 +38,7 @@ def test_a_stored_bundle_keeps_the_states_of_its_checks(tmp_path, name):
 
 def test_each_signed_bundle_has_its_states_and_each_release_its_layout():
     assert set(bundles.list_signed()) - set(KEYLESS) <= CHECKS.keys()
-    assert {name.partition("/")[0] for name in bundles.list_signed()} == set(list_recorded())
+    assert {name.partition("/")[0] for name in bundles.list_signed()} == set(layouts.list_recorded())
 
 
 def test_the_code_still_has_each_recorded_sentence():
@@ -49,7 +49,7 @@ def test_the_code_still_has_each_recorded_sentence():
 
 def test_each_wording_belongs_to_a_pattern_and_uses_only_its_values():
     patterns = {pattern for patterns in json.loads(layouts.CATALOG.read_bytes()).values() for pattern in patterns}
-    for release in list_recorded():
+    for release in layouts.list_recorded():
         for pattern, wordings in layouts.read_record(release).sentences.items():
             numbers = [int(number) for wording in wordings for number in sentences.PLACEHOLDER.findall(wording)]
             assert pattern in patterns
@@ -123,7 +123,7 @@ def test_an_edited_page_is_refused_although_the_bundle_is_signed_again(honest_fi
 
     assert (check_pages(honest_files).what, check_pages(honest_files).state) == ("pages", "proven")
     version = json.loads(honest_files["inputs.json"])["version"].partition("+")[0]
-    is_complete = not layouts.is_recorded(version) or layouts.read_record(version).is_complete
+    is_complete = version not in layouts.list_recorded() or layouts.read_record(version).is_complete
     for seed in range(int(os.environ.get("AUDITOR_EDITS", "5"))):
         description, files = page_edits.edit(honest_files, kind, random.Random(seed))
         check = check_pages(files)

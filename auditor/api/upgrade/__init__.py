@@ -23,9 +23,9 @@ from auditor.config.shared_edits import rename_confirmations
 from auditor.errors import StoreError
 from auditor.evidence.context import StoredWords
 from auditor.evidence.redaction import without_secrets
-from auditor.evidence.upgrade import EARLIER_FORMAT, read_format
+from auditor.evidence.upgrade import read_format
 from auditor.model.evidence import Evidence
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_FORMAT
 from auditor.model.report import Report
 from auditor.policy.former_subjects import FormerSubjects
 from auditor.readers.text.encoding import decode_text
@@ -96,8 +96,8 @@ def _upgrade_confirmations(project: Project, evidence: Evidence, saved: _Reports
     conversions = Conversions(
         audit,
         FormerSubjects(evidence).spell_question,
-        earlier=saved.get(EARLIER_FORMAT),
-        later=saved.get(FORMAT),
+        earlier=saved.get(FIRST_FORMAT),
+        later=next((report for name, report in saved.items() if name != FIRST_FORMAT), None),
         with_words=_audit_with_words(project, evidence, audit, runtime),
     )
     changed = []

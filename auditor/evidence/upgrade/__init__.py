@@ -3,7 +3,7 @@
 All readers call `upgrade` before they build records, so the other modules know only the current format. The steps work
 on plain JSON, and their texts are copies of what was stored: do not change them when you reword a message.
 
-Format 1 is that of all releases up to 1.3.0. If you change a stored record, add a step to one of these modules:
+Format 1 is that of all releases up to 1.3.0, and format 2 that of 2.0.0. If you change a stored record, add a step to one of these modules:
 
 - `facts`: the facts in the evidence
 - `questions`: gaps, assumptions and uncertain findings, in both the evidence and the report
@@ -11,7 +11,7 @@ Format 1 is that of all releases up to 1.3.0. If you change a stored record, add
 - `reports`: the rest of the report
 - `runs`: the causes and the register, which are read without the report
 - `policies`: the METADATA of the policies that a run contains
-- `removed_fields`: the fields that facts no longer have, in any format
+- `removed_fields`: the fields that facts no longer have since format 3
 
 The records of runs, stores and bundles need no step. They keep their `format`, which shows how to verify a run.
 """
@@ -24,11 +24,10 @@ import msgspec
 from auditor import __version__
 from auditor.errors import EvidenceError
 from auditor.model.evidence import KINDS
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_FORMAT, FIRST_RELEASE, FORMAT
 from auditor.version import parse_version
 from auditor.words import clip
 
-EARLIER_FORMAT = "1"
 _CHECK_FILE = "Check that `auditor` wrote this file, and that no one edited it."
 
 
@@ -52,7 +51,7 @@ def read_format(data: bytes) -> str:
 
 def _check_format(header: _Header) -> str:
     version = header.schema_version or header.format
-    if version in (EARLIER_FORMAT, FORMAT):
+    if version in (FIRST_FORMAT, "2", FORMAT):
         return str(version)
     if not (isinstance(version, str) and version.isdecimal() and len(version) < 10 and int(version) > int(FORMAT)):
         problem = (
@@ -75,19 +74,24 @@ def _check_format(header: _Header) -> str:
 def upgrade(document: dict[str, Any]) -> dict[str, Any]:
     """Return evidence or a report in the current format. The argument does not change. Raises EvidenceError for a later
     format, and for a damaged document."""
-    if _check_format(msgspec.convert(document, _Header)) == FORMAT or "schema_version" not in document:
+    stored_format = _check_format(msgspec.convert(document, _Header))
+    if stored_format == FORMAT or "schema_version" not in document:
         return document
-    from auditor.evidence.upgrade import facts, questions, quotations, reports
+    from auditor.evidence.upgrade import facts, questions, quotations, removed_fields, reports
 
     upgraded: dict[str, Any] = msgspec.to_builtins(document)  # a deep copy
     is_report = "controls" in document
     own_steps = (*reports.STEPS, *quotations.REPORT_STEPS) if is_report else (*facts.STEPS, *quotations.EVIDENCE_STEPS)
     try:
-        for step in (*questions.STEPS, *own_steps):
-            step(upgraded)
+        if stored_format == FIRST_FORMAT:
+            for step in (*questions.STEPS, *own_steps):
+                step(upgraded)
+        if not is_report:
+            removed_fields.remove_fields(upgraded)
+            upgraded["release"] = FIRST_RELEASE
     except (AttributeError, LookupError, TypeError, ValueError) as error:
         raise EvidenceError(
-            f"it is not valid in format {EARLIER_FORMAT} ({type(error).__name__}: {clip(str(error))})",
+            f"it is not valid in format {stored_format} ({type(error).__name__}: {clip(str(error))})",
             "It may have been edited. Download or create it again.",
         ) from None
     return upgraded | {"schema_version": FORMAT}

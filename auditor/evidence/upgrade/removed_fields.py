@@ -1,32 +1,18 @@
-"""Read stored evidence without the fields that facts no longer have. Both formats can contain them."""
+"""The step from format 2 to format 3: remove the fields that facts no longer have."""
 
-from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 
-import msgspec
-
-from auditor.model.gap import Gap
-
 REMOVED_FIELDS = {
-    "gate": ("overrides", "quorum_override"),
-    "hosted_repository": ("has_pipelines", "repository.has_pipelines"),
+    "gate.overrides": "quorum_override",
+    "hosted_repository.has_pipelines": "repository.has_pipelines",
 }
-"""Fact type -> its removed field, and what a policy reads instead."""
+"""Each removed field -> what a policy reads instead. Its gaps stay, because reports refer to gaps by their position."""
 
 
-def decode_stored[T](kind: str, record_type: type[T], records: Mapping[str, msgspec.Raw]) -> Iterator[tuple[str, T]]:
-    """Yield the stored records of one type with their IDs. Raises msgspec.ValidationError."""
-    decoder = msgspec.json.Decoder(record_type)
-    for identity, record in records.items():
-        if kind in REMOVED_FIELDS:
-            fields = msgspec.json.decode(record, type=dict[str, Any])
-            fields.pop(REMOVED_FIELDS[kind][0], None)
-            yield identity, decoder.decode(msgspec.json.encode(fields))
-        else:
-            yield identity, decoder.decode(record)
-
-
-def select_current_gaps(gaps: Iterable[Gap]) -> list[Gap]:
-    """Return the gaps that are not about a removed field."""
-    removed = {f"{kind}.{field}" for kind, (field, _) in REMOVED_FIELDS.items()}
-    return [gap for gap in gaps if gap.kind not in removed]
+def remove_fields(evidence: dict[str, Any]) -> None:
+    """Remove the fields from the facts of files and of live systems."""
+    for name in REMOVED_FIELDS:
+        kind, field = name.split(".")
+        for facts in (evidence, evidence.get("live", {})):
+            for fact in facts.get(kind, {}).values():
+                fact.pop(field, None)

@@ -33,6 +33,7 @@ from auditor.evidence.compressed import PackedRecords, encode
 from auditor.model.control import PEOPLE_CONTROL, STATUSES, Key, Status, worst_status
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.facts.organization import CONFIRMATIONS, Confirmed, Waiver
+from auditor.model.formats import FIRST_FORMAT
 from auditor.model.ids import resource_id
 from auditor.model.place import At
 from auditor.model.readiness import Readiness
@@ -104,7 +105,7 @@ class EarlierRun:
     ) -> None:
         """`stored` is the upgraded report of the run. `options` are those of `ControlRun`."""
         self._declared, self._stored, self._library = evidence.configuration, stored, library
-        self._is_format_1 = stored_format == "1"
+        self._is_format_1 = stored_format == FIRST_FORMAT
         self._evidence = evidence = restate_entries(evidence, stored)
         self._parameters = resolve(library.controls, evidence.configuration.controls.parameters)
         _, policies = loaded.load("embedded", library, encode({"parameters": self._parameters}))

@@ -22,7 +22,7 @@ RECORD, CLAUSES, TABLES = "layout.json", "clauses.json", "tables.json"
 
 
 class LayoutRecord(Record, frozen=True, kw_only=True):
-    """`layout.json` of a release."""
+    """`layout.json` of a release. What it states about features and sentences also applies to earlier releases."""
 
     follows: str = ""
     """The previous release. A release has its own copy of a file only if the file differs from that one's."""
@@ -58,7 +58,7 @@ def find_writer(inputs: ExportInputs, all_runs: Sequence[Run]) -> Writer:
     release = releases.find(inputs.version)
     # An earlier layout shows less, so the runs of a later version must not get it.
     has_later_runs = any(parse_version(run.tool.get("version", "")) > version for run in all_runs)
-    if release is None or has_later_runs or not is_recorded(release.name):
+    if release is None or has_later_runs or release.name not in list_recorded():
         is_this_version = inputs.version.partition("+")[0] == __version__
         return Writer(f"another build of `auditor`, {inputs.version},", load(""), is_this_version)
     return Writer(f"release {release.name}", load(release.name), read_record(release.name).is_complete)
@@ -69,9 +69,10 @@ def read_record(release: str) -> LayoutRecord:
     return msgspec.json.decode((FOLDER / release / RECORD).read_bytes(), type=LayoutRecord)
 
 
-def is_recorded(release: str) -> bool:
-    """Return whether the layout of a release is recorded."""
-    return (FOLDER / release / RECORD).is_file()
+def list_recorded() -> list[str]:
+    """Return the releases whose layout is recorded, the latest first."""
+    names = [file.parent.name for file in FOLDER.glob(f"*/{RECORD}")]
+    return sorted(names, key=lambda name: -len(list_folders(name)))
 
 
 def list_folders(release: str) -> list[Path]:
@@ -83,13 +84,16 @@ def load(release: str) -> Layout:
     """Return the layout of a release. Without a release, it is that of another build of this version."""
     if not release:
         return Layout(sentences=sentences.update_wordings({}, _compare_with_catalog()))
-    record, files = read_record(release), Layout(folders=list_folders(release))
+    names = list_recorded()
+    records = [read_record(name) for name in names[: names.index(release) + 1]]
+    wordings = {pattern: earlier for record in records for pattern, earlier in record.sentences.items()}
+    files = Layout(folders=list_folders(release))
     return Layout(
         folders=files.folders,
-        lacks=record.lacks,
+        lacks=frozenset(feature for record in records for feature in record.lacks),
         clauses=msgspec.json.decode(files.find_file(CLAUSES).read_bytes()),
         tables=msgspec.json.decode(files.find_file(TABLES).read_bytes()),
-        sentences=sentences.update_wordings(record.sentences, _compare_with_catalog()),
+        sentences=sentences.update_wordings(wordings, _compare_with_catalog()),
     )
 
 

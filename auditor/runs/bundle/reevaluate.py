@@ -20,7 +20,7 @@ from auditor.errors import AuditorError
 from auditor.evidence.chunks import hash_pieces
 from auditor.evidence.consistency import inconsistencies
 from auditor.model.evidence import Evidence
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_FORMAT, FORMAT
 from auditor.model.report import Report
 from auditor.model.run import DeclaredProcesses, Run
 from auditor.policy import evaluation, verdict
@@ -116,7 +116,7 @@ class _Evaluator:
         """Check a run of an earlier release. Raises InvalidBundle if a result is better than its policy allows."""
         earlier = functools.partial(EarlierRun, evidence, report, self._library, stored_format=run.format, **options)
         faults, unproven = earlier(loaded=self.loaded).compare()
-        if faults and run.format == "1" and _custom_policies(self._library):
+        if faults and run.format == FIRST_FORMAT and _custom_policies(self._library):
             with evaluation.LoadedPolicies() as unguarded:  # not every build guards the heads of custom rules
                 cast("EmbeddedEngine", unguarded.start("embedded")).guards_heads = False
                 if not earlier(loaded=unguarded).compare().faults:

@@ -11,7 +11,7 @@ from auditor.errors import StoreError
 from auditor.evidence.upgrade.runs import mark_standard_changes
 from auditor.model.assessment import Sample
 from auditor.model.bundle import Check, ExportInputs, Manifest, RegisterInputs
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_FORMAT
 from auditor.model.layout import THIS_BUILD, Feature, Layout
 from auditor.model.readings import Reading, StoredReading
 from auditor.model.register import Register, RegisterSettings
@@ -91,7 +91,7 @@ def render(register: Register, layout: Layout = THIS_BUILD) -> dict[str, bytes]:
 def _read_packed(archive: BundleArchive, manifest: Manifest) -> Register:
     """Return the register that a bundle states, in the current format. Raises the errors in `MALFORMED`."""
     stored = msgspec.json.decode(archive.content(PATHS["json"]))
-    if manifest.format != FORMAT:
+    if manifest.format == FIRST_FORMAT:
         mark_standard_changes(stored)
     return msgspec.convert(stored, Register)
 

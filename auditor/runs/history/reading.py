@@ -17,7 +17,7 @@ from auditor.evidence.chunks import hash_content, hash_gap
 from auditor.evidence.upgrade.runs import combine_variants, upgrade_member
 from auditor.model.control import Aspect, Key, Severity, Status
 from auditor.model.facts.services import AcceptedBypass
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_FORMAT
 from auditor.model.run import Run
 from auditor.reports.common.words import CONFIRMED
 from auditor.runs.store import CONTENTS, Store
@@ -174,7 +174,7 @@ def load_member[T](
         if content != loaded:
             loaded, data = content, store.content(entry.run.month, content)
             raw = data if name in entry.members else msgspec.json.decode(data, type=dict[str, msgspec.Raw]).get(name)
-            if raw is not None and entry.run.format != FORMAT:
+            if raw is not None and entry.run.format == FIRST_FORMAT:
                 raw = upgrade_member(name, bytes(raw))
             found = None if raw is None else msgspec.json.decode(raw, type=kind)
         yield entry, found
@@ -213,7 +213,7 @@ class Reader:
         decoder = msgspec.json.Decoder(_Piece)
         for name in missing:
             piece = decoder.decode(next(contents))
-            results = bytes(piece.results) if formats[name] == FORMAT else combine_variants(bytes(piece.results))
+            results = combine_variants(bytes(piece.results)) if formats[name] == FIRST_FORMAT else bytes(piece.results)
             self._pieces[name] = hash_content(results)
             self._results[self._pieces[name]] = results
             self.gaps |= {hash_gap(gap): msgspec.json.decode(gap, type=_Gap).reason for gap in piece.gaps}

@@ -35,7 +35,7 @@ from auditor.evidence.upgrade import read_format, upgrade
 from auditor.evidence.upgrade.runs import upgrade_causes
 from auditor.model.cause import Cause
 from auditor.model.evidence import Evidence
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_FORMAT, FORMAT
 from auditor.model.report import Report
 from auditor.model.run import DeclaredProcesses, Document, Provenance, Run, StoreFile, Tree
 from auditor.readers.http.response_store import ResponseStore, StoredResponse
@@ -351,7 +351,7 @@ class Store:
         """Return why a run differs from the previous one. Empty if nothing was recorded. Raises StoreError."""
         try:
             causes = msgspec.json.decode(self.content(run.month, run.causes)) if run.causes else []
-            return msgspec.convert(causes if run.format == FORMAT else upgrade_causes(causes), list[Cause])
+            return msgspec.convert(upgrade_causes(causes) if run.format == FIRST_FORMAT else causes, list[Cause])
         except (msgspec.MsgspecError, AttributeError, LookupError, TypeError) as error:
             raise self._unreadable(run, error) from None
 
@@ -382,9 +382,9 @@ class Store:
 
 
 def _join_report(run: Run, tree: Tree, head: Mapping[str, Any], read: Read, beside: Report | None = None) -> Report:
-    if run.format == FORMAT:
-        return join_report(tree, head, read, beside)
-    return msgspec.convert(upgrade(join_json(tree, head, read)), Report)
+    if run.format == FIRST_FORMAT:
+        return msgspec.convert(upgrade(join_json(tree, head, read)), Report)
+    return msgspec.structs.replace(join_report(tree, head, read, beside), schema_version=FORMAT)
 
 
 def record_path(number: int) -> str:

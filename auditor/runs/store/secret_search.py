@@ -14,7 +14,7 @@ from auditor.evidence.redaction import without_secrets
 from auditor.evidence.upgrade.quotations import list_quoted_lines
 from auditor.model.configuration import Scope
 from auditor.model.evidence import KINDS, Evidence
-from auditor.model.formats import FORMAT
+from auditor.model.formats import FIRST_FORMAT
 from auditor.model.run import Run
 from auditor.readers.text import redact
 from auditor.runs.register.storing import list_names, load_records
@@ -39,7 +39,7 @@ def find_recognized(store: Store, progress: Callable[[str], None]) -> list[Secre
     for run in _remaining_runs(store, progress):
         evidence = store.evidence(run)
         found = [*_find_in_facts(evidence)]
-        if run.format != FORMAT:
+        if run.format == FIRST_FORMAT:
             found += _find_in_quoted_lines(store.stored_evidence(run), evidence.scope)
         found += (
             name

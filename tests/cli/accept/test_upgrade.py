@@ -31,7 +31,7 @@ def test_the_next_night_has_the_same_exit_code_and_the_bundle_covers_both_releas
     assert {path: data for path, data in stored.items() if "cache" not in path.parts}.items() <= read_files(
         "store"
     ).items()
-    assert [json.loads(path.read_bytes())["format"] for path in sorted(Path("store/runs").iterdir())] == ["1", "2"]
+    assert [json.loads(path.read_bytes())["format"] for path in sorted(Path("store/runs").iterdir())] == ["1", "3"]
     assert auditor("export").code == 0
     checks = json.loads(auditor("verify", "evidence.zip", "--format", "json").out)["checks"]
     assert [each["state"] for each in checks if each["what"] in {"judgement", "register", "pages"}] == ["proven"] * 3

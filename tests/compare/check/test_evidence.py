@@ -98,8 +98,8 @@ def test_unsuitable_evidence_is_rejected(pay, capfd):
 
     assert "a different `organization` than in auditor.yaml" in refused(sound.replace('"my-org"', '"other-org"'))
     assert "a different `scope.production.namespaces`" in refused(sound.replace(',"prod-shop"', ""))
-    newer = refused(sound.replace('"schema_version":"2"', '"schema_version":"3"'))
-    assert "it has format 3" in newer
+    newer = refused(sound.replace('"schema_version":"3"', '"schema_version":"4"'))
+    assert "it has format 4" in newer
     assert "this version of `auditor`" in refused(sound.replace('{"admission', '{"aaa":1,"admission', 1))
     assert "evidence.json: the file is incomplete" in refused("{")
     assert "evidence.json: invalid JSON" in refused("{]}")
