@@ -4,6 +4,7 @@ import os
 import subprocess
 import sys
 import tempfile
+from pathlib import Path
 
 _WITH_CLOCK = """\
 import runpy
@@ -13,11 +14,11 @@ runpy.run_module("auditor", run_name="__main__")
 """
 
 
-def run_auditor(*arguments: str, clock: str = "", **variables: str) -> None:
+def run_auditor(*arguments: str, clock: str = "", stdout: Path | None = None, **variables: str) -> None:
     """Run `auditor` without the variables, the name and the cache of the person who prepares the release.
 
     `clock` replaces the time of the machine. Unlike `--as-of`, it also sets the month under which a run is stored.
-    Raises RuntimeError if the command fails.
+    `stdout` is a file for the output. Raises RuntimeError if the command fails.
     """
     program = ["-c", _WITH_CLOCK.format(clock)] if clock else ["-m", "auditor"]
     with tempfile.TemporaryDirectory() as home:
@@ -26,3 +27,5 @@ def run_auditor(*arguments: str, clock: str = "", **variables: str) -> None:
         done = subprocess.run(command, env=variables, capture_output=True, text=True, check=False)
     if done.returncode not in {0, 1, 3} or "Traceback" in done.stderr:
         raise RuntimeError(f"`auditor {' '.join(arguments)}` exited with {done.returncode}: {done.stderr}")
+    if stdout is not None:
+        stdout.write_text(done.stdout, encoding="utf-8")

@@ -17,7 +17,7 @@ from auditor import package_data
 from tests import answering, real
 from tests.auditing import ROOT
 from tests.cluster import flux, recording, server
-from tests.releases import approvals, confirmations, gocdnext, nightly
+from tests.releases import approvals, confirmations, gocdnext, nightly, runner
 from tests.releases.commands import run_auditor
 from tests.releases.interfaces import LISTS
 from tests.servers.github import compliant, deployments
@@ -32,6 +32,8 @@ BUNDLES = ("evidence", "approvals", "adoption")
 CLUSTER_FILES = ("cluster-project.zip", "cluster.zip", "cluster.pub")
 DEMO = "demo-project.tar.xz"
 _SINCE_1_3 = (nightly.ARCHIVE, gocdnext.ARCHIVE, DEMO, "python.txt")
+OUTPUTS = "outputs.tar.xz"
+_SINCE_2_0 = (*(f"{name}.{suffix}" for name in ("company", "pseudonyms", "demo") for suffix in ("zip", "pub")), OUTPUTS)
 WAIVED = "credentials.workload_identity"
 """The control whose findings `auditor waive` accepts in `adoption-project.zip`."""
 TOLERATED = "rollouts.production_uses_rollouts"
@@ -43,15 +45,17 @@ FILES = (
     *(f"{name}.gz" for name in DOCUMENTS),
     *CLUSTER_FILES,
     *_SINCE_1_3,
+    *_SINCE_2_0,
     "fields.txt",
     confirmations.ARCHIVE,
     confirmations.STATES,
 )
 """The samples of one release."""
 _ADDED_AFTER = {
-    "1.0.0": ("adoption-project.zip", "adoption.zip", "adoption.pub", *CLUSTER_FILES, *_SINCE_1_3),
-    "1.1.0": (*CLUSTER_FILES, *_SINCE_1_3),
-    "1.2.0": _SINCE_1_3,
+    "1.0.0": ("adoption-project.zip", "adoption.zip", "adoption.pub", *CLUSTER_FILES, *_SINCE_1_3, *_SINCE_2_0),
+    "1.1.0": (*CLUSTER_FILES, *_SINCE_1_3, *_SINCE_2_0),
+    "1.2.0": (*_SINCE_1_3, *_SINCE_2_0),
+    "1.3.0": _SINCE_2_0,
 }
 """Release -> the FILES that only later releases have."""
 
@@ -84,6 +88,18 @@ sources:
   kubernetes: {manifests: [cluster/], context: production, secrets: true}
 store: {place: store}
 fail_for: regressions
+"""
+_COMPANY = """\
+company_controls:
+  - {id: CM-1, text: Each release can be traced to its build., controls: ["digests.*"]}
+  - {id: HR-1, text: New employees are screened.}
+responses:
+  - control: digests.preflight_match
+    subject: "my-org/pay#deploy.yml/deploy"
+    deviation: 2026-11-22
+    response: The check follows with the next chart.
+    by: cleo
+    date: 2026-11-24
 """
 _PEOPLE = ("--requested-by", "bo", "--approved-by", "cleo")
 _WORKFLOW = """\
@@ -121,6 +137,8 @@ def write_samples(target: Path, cases: str = "*") -> None:
         nightly.write_nightly(output)
         gocdnext.write_gocdnext(output)
         _write_demo(output)
+        write_company(output)
+        write_outputs(output)
         _write_confirmations(output, cases)
         shutil.make_archive(str(output / "project"), "zip", project)
         for name, list_lines in LISTS.items():
@@ -233,6 +251,48 @@ def _write_demo(output: Path) -> None:
     """Write the example organization, which is the only sample with recorded responses of a registry."""
     with package_data.unpacked_demo() as folder:
         shutil.make_archive(str(output / DEMO.removesuffix(".tar.xz")), "xztar", folder, owner="root", group="root")
+
+
+def write_company(output: Path) -> None:
+    """Write the bundles with the options that the others lack: the company's controls and responses in another
+    framework, pseudonyms with a signature, and the example key."""
+    with tempfile.TemporaryDirectory() as project, contextlib.chdir(project):
+        with GitHub(_build_world()) as github:
+            _write_inputs(github)
+            Path("auditor.yaml").write_text(Path("auditor.yaml").read_text() + _COMPANY)
+            _run("audit", "--as-of", FIRST_RUN)
+            _run("audit", "--as-of", SECOND_RUN)
+        _write_bundle(output / "company.zip", "--framework", "iso27001", "--sample", "1", "--seed", "7")
+        _write_bundle(output / "pseudonyms.zip", "--pseudonyms")
+        _run("export", "--demo", "--output", str(output / "demo.zip"))
+    shutil.copy(package_data.data_folder("demo") / "keys/bundle.pub", output / "demo.pub")
+
+
+def write_outputs(output: Path) -> None:
+    """Write OUTPUTS: a repository with the files of `auditor init`, and the JSON of the commands that compare and verify."""
+    with tempfile.TemporaryDirectory() as project, contextlib.chdir(project):
+        workflow = Path(".github/workflows/deploy.yml")
+        workflow.parent.mkdir(parents=True)
+        workflow.write_text(_WORKFLOW)
+        git = partial(runner.git, Path(project))
+        git("init", "--initial-branch", "main")
+        git("remote", "add", "origin", "https://github.com/my-org/pay")
+        image = ("--image", f"ghcr.io/my-org/auditor@sha256:{0:064}")
+        run_auditor("init", "--offline", "--store", "s3://my-bucket/audits")
+        for options in (["--github-workflow"], ["--github-check"], ["--gocdnext", *image], ["--cronjob", *image]):
+            run_auditor("init", "--offline", *options)
+        git("add", ".")
+        git("commit", "--message", "Audit each night")
+        with tempfile.TemporaryDirectory() as store:
+            run_auditor("audit", "--offline", "--store", store)
+            run_auditor("history", "--store", store, "--format", "json", stdout=Path("history.json"))
+        workflow.write_text(_WORKFLOW + "      - uses: azure/setup-helm@main\n")
+        run_auditor("check", "--offline", "--base", "main", "--format=json=check.json")
+        bundle = (output / "company.zip").copy("evidence.zip")
+        run_auditor("verify", bundle.name, "--format", "json", stdout=Path("verification.json"))
+        bundle.unlink()
+        shutil.rmtree(".git")
+        shutil.make_archive(str(output / OUTPUTS.removesuffix(".tar.xz")), "xztar", project, owner="root", group="root")
 
 
 def _write_confirmations(output: Path, cases: str) -> None:

@@ -199,3 +199,10 @@ def test_only_earlier_releases_are_verified_with_the_earlier_rules_for_approvals
     assert has_earlier_rules({"version": "1.0.0"}, "another")
     assert not has_earlier_rules({"version": "1.1.0.dev0"}, "another")
     assert not has_earlier_rules({"version": "1.0.0"}, package_data.build_hash())
+
+
+@pytest.mark.parametrize("archive", sorted(STORED.glob(f"*/{samples.OUTPUTS}")), ids=lambda path: path.parent.name)
+def test_the_configuration_of_init_and_the_report_of_a_check_still_open(auditor, archive):
+    shutil.unpack_archive(archive, filter="data")
+    assert auditor("audit", "--offline", "--no-store", "--control", "digests.deploy_by_digest").code == 1
+    assert list_lost_values("check.json") == set()
