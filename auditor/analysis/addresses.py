@@ -14,7 +14,8 @@ from auditor.words import OMITTED, clip, tag_omitted
 
 GITHUB_HOSTS = frozenset({"codeload.github.com", "github.com", "raw.githubusercontent.com"})
 _ADDRESS = re.compile(
-    r"(?P<scheme>(?:\w+::)?(?:(?:git\+)?(?:https?|ssh)|ftp|git)://)?(?P<host>[^/\s]+)/(?P<path>(?!/).+)", re.DOTALL
+    r"(?P<scheme>(?:\w+::)?(?:(?:git\+)?(?:https?|ssh)|ftp|git)://)?(?P<host>[^/\s]+)/(?P<path>(?(scheme)|(?!/)).+)",
+    re.DOTALL | re.IGNORECASE,
 )
 """An address with a path. Registries and buckets have other schemes: their paths are the names of resources."""
 _DOMAIN = re.compile(r"[\w@-]+(?:\.[\w-]+)+(?::\d+)?")

@@ -7,7 +7,8 @@ would disclose work from before its period. Only the register keeps them, becaus
 import re
 from typing import Any
 
-OMITTED = "…"
+from auditor.words import OMITTED
+
 _TYPE = r"([A-Za-z]+)(?:\([^()]+\))?!?: *[^ ]"
 """As in the control `branches.conventional_titles`. It is not compiled here, because each audit imports this module."""
 _USUAL_TYPES = frozenset({"build", "chore", "ci", "docs", "feat", "fix", "perf", "refactor", "revert", "style", "test"})

@@ -148,11 +148,11 @@ def find_provenance() -> Provenance:
     elif _variable("AUDITOR_JOB_NAME"):
         # The account shows a later audit that it is the same cron job, if the variable gets lost.
         system, job, person, account = "another scheduler", _variable("AUDITOR_JOB_NAME"), "", _find_account()
+    elif _variable("CI").lower() not in {"", "0", "false"}:  # also in a Pod, in which a coding agent can run
+        system, job, person = UNNAMED_CI, "", ""
     elif _variable("KUBERNETES_SERVICE_HOST") and not os.isatty(0):  # with a terminal, a person uses the Pod
         pod = _variable("HOSTNAME")  # the name of a Job, followed by a random suffix
         system, job, person = "Kubernetes", f"Pod {pod}" if pod else "", ""
-    elif _variable("CI").lower() not in {"", "0", "false"}:
-        system, job, person = UNNAMED_CI, "", ""
     else:
         return Provenance(person=_find_account())
     return Provenance(system=system, job=job, url=_remove_credentials(find_run_url()), person=person, account=account)

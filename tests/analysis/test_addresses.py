@@ -17,6 +17,7 @@ LONG = f"https://example.com/{'a' * 80}/install.sh"
     ("address", "outline"),
     [
         ("https://get.example.com/otter/install.sh", "https://get.example.com/…#"),
+        ("HTTPS://get.example.com//otter/install.sh", "HTTPS://get.example.com/…#"),
         ("get.example.com/install#otter", "get.example.com/…#"),
         ("${{ vars.BASE }}/otter", "${{ vars.BASE }}/…#"),
         ("https://github.com/my-org/tools/raw/main/otter.sh", "https://github.com/my-org/tools/…#"),

@@ -78,8 +78,8 @@ def copy_with_other_words(target):
         for file in (target / "auditor" / folder).rglob("*.py"):
             if not file.is_relative_to(target / "auditor/analysis") or any(map(file.match, _OF_ANALYSIS)):
                 file.write_text(ast.unparse(rewriter.visit(ast.parse(file.read_bytes()))), encoding="utf-8")
-    others = [*target.glob("auditor/r[eu][pn]*/**/*.j2"), target / "auditor/policy/frameworks.yaml"]
-    for file in (*others, *target.glob("policies/**/*.rego")):
+    others = ("auditor/reports/**/*.j2", "auditor/runs/**/*.j2", "auditor/policy/frameworks.yaml", "policies/**/*.rego")
+    for file in (file for pattern in others for file in target.glob(pattern)):
         text = re.sub(r" (the|is|are) (?=[a-z]+ )", r" \1 really ", file.read_text(encoding="utf-8"))
         file.write_text(text, encoding="utf-8")
     return rewriter.count

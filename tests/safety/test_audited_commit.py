@@ -62,6 +62,13 @@ def test_clone_that_was_not_pulled_is_not_saved(team, host):
     assert_stopped(team, team.audit(**CRON), NOT_LATEST)
 
 
+def test_another_head_counts_although_github_does_not_show_the_earlier_ones(team):
+    push(team, minutes_ago=120)
+    go_back(team)
+    team.github.order("/repos/*/activity", status=403)
+    assert_stopped(team, team.audit(**CRON), NOT_LATEST)
+
+
 def test_commit_that_was_never_pushed_is_not_saved_whatever_the_variables_state(team):
     team.merge()
     assert_stopped(team, team.audit_in_job(), NOT_LATEST)

@@ -51,7 +51,7 @@ class Runs(Struct, frozen=True):
     last: Run | None
     """Previous run. None for the first run."""
     runtime: Runtime
-    writer: writers.Writer
+    writer: writers.StoreWriter
     provenance: Provenance
     """Who or what runs this audit."""
     objection: Objection | None
@@ -279,7 +279,7 @@ def open_for_run(
         return None
     try:
         store = Store(settings.place)
-        writer, latest = writers.Writer(store, configuration, runtime), store.latest_run()
+        writer, latest = writers.StoreWriter(store, configuration, runtime), store.latest_run()
         provenance, objection = writer.decide()
         if objection is None:
             if provenance.official and latest is None:

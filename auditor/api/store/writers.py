@@ -36,7 +36,7 @@ from auditor.runs.store.origin import (
 )
 
 
-class Writer:
+class StoreWriter:
     """This audit as a writer of a store."""
 
     def __init__(self, store: Store, configuration: Configuration, runtime: Runtime) -> None:

@@ -16,8 +16,7 @@ def describe_former_people(evidence: Evidence) -> list[str]:
     people, configuration = CurrentPeople.of(evidence), evidence.configuration
     names: Counter[str] = Counter()
     for entry in (*configuration.waivers, *(configuration.confirmations or ())):
-        # The register still applies an expired waiver whose people have left since, so nobody has to edit it.
-        if entry.expires >= evidence.as_of[:10] or people.find_fault(entry) != "names a leaver":
+        if entry.expires >= evidence.as_of[:10]:  # the register checks an expired waiver by the people of its time
             names.update([entry.requested_by, entry.approved_by])
     lines = [
         f"  `{one_line(name)}` {fault}, for {plural(count, 'exception')}"

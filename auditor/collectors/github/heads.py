@@ -77,7 +77,11 @@ def _read_heads(api: Api, host: str, path: str, commit: str) -> RecentHeads:
         # has the commit.
         _get(api, f"{path}/{build_comparison(head, commit)}", dict)
     query = urlencode({"ref": f"refs/heads/{branch}", "per_page": 100})
-    updates, start = _get(api, f"{path}/activity?{query}", list[_Update]), _find_start(api, path)
+    try:
+        updates, start = _get(api, f"{path}/activity?{query}", list[_Update]), _find_start(api, path)
+    except RequestError as error:  # the branch has another head, so the commit needs this proof
+        log.info("GitHub did not show the earlier heads of %s: %s", branch, error)
+        return RecentHeads(branch, [head])
     latest = [update.after for update in updates[:1]]  # the log can lack a push of the last seconds
     replaced = [update.before for update in updates if moment(update.timestamp) >= start]
     return RecentHeads(branch, [head, *latest, *replaced])

@@ -11,7 +11,7 @@ So the stored policies run on the stored evidence, and the report is compared wi
    run can decide it.
 4. The settings, entries and gaps are those of the evidence, and the totals and the exit code follow from the statuses.
 
-Nothing checks the messages, the locations, the questions, or a mark that lists no failed result. As for this
+Nothing checks the messages, the locations, the questions, or which results a mark should cite. As for this
 version, the regressions are those that the report states, because they depend on other runs.
 """
 
@@ -30,7 +30,7 @@ from auditor.analysis.readiness.facts import TableFacts
 from auditor.analysis.readiness.identities import identify_mark
 from auditor.config.shared_entries import APPROVAL_KEYS
 from auditor.evidence.compressed import PackedRecords, encode
-from auditor.model.control import PEOPLE_CONTROL, STATUSES, Key, Status, worst_status
+from auditor.model.control import PEOPLE_CONTROL, PREREQUISITE_FAMILIES, STATUSES, Key, Status, worst_status
 from auditor.model.evidence import KINDS, Evidence, Facts
 from auditor.model.facts.organization import CONFIRMATIONS, Confirmed, Waiver
 from auditor.model.formats import FIRST_FORMAT
@@ -131,6 +131,8 @@ class EarlierRun:
         new = self._widen_entries(self._assemble(evaluation))
         statuses = {result.key: result.status for result in new.results} | self._evaluate_entries(evaluation)
         faults, unproven = list(_find_better_statuses(stored, statuses)), list(_check_itself(stored))
+        if not self._is_format_1:
+            unproven += _find_unfounded_marks(stored)
         for key, name, is_declared in _find_unproven_exceptions(stored, self._accept(new)):
             text = f"{', '.join(key)}: {name} in the report, but not in the new evaluation"
             (unproven if is_declared else faults).append(text)
@@ -230,6 +232,26 @@ def _compare_marks(stored: Report, new: Report) -> Iterator[str]:
         )
         if any(before[status] < after[status] for status in ("fail", "unknown")):
             yield f"{name}: its results rest on marks that today's rules do not give"
+
+
+def _find_unfounded_marks(stored: Report) -> Iterator[str]:
+    """Yield what contradicts the results in any release: a ✓ that cites no passed result of its prerequisite, and a severe
+    finding that no mark cites."""
+    if stored.readiness is None:
+        return
+    cited: set[int] = set()
+    for row in (*stored.readiness.rows, *stored.readiness.services):
+        for family, cell in row.prerequisites.items():
+            cited.update(cell.results)
+            passed = (stored.results[index] for index in cell.results if stored.results[index].status == "pass")
+            families = {PREREQUISITE_FAMILIES.get(stored.controls[each.control].prerequisite or 0) for each in passed}
+            if cell.mark == "pass" and family not in families:
+                yield f"the ✓ of {row.name} for {family} rests on no result"
+    for index, result in enumerate(stored.results):
+        control = stored.controls[result.control]
+        is_severe = result.status == "fail" and control.severity in {"critical", "high"}
+        if is_severe and control.prerequisite and index not in cited:
+            yield f"no mark shows the finding {', '.join(result.key)}"
 
 
 def _identify(key: Key) -> Key:

@@ -41,6 +41,8 @@ class Writer(msgspec.Struct, frozen=True, dict=True):
     is_known: bool = False
     """Whether this build can derive all pages of this program. Otherwise, a difference does not prove an edit."""
     is_later: bool = False
+    is_release: bool = False
+    """Whether it is a release with a recorded layout."""
 
     @functools.cached_property
     def words(self) -> Rewording:
@@ -60,8 +62,10 @@ def find_writer(inputs: ExportInputs, all_runs: Sequence[Run]) -> Writer:
     has_later_runs = any(parse_version(run.tool.get("version", "")) > version for run in all_runs)
     if release is None or has_later_runs or release.name not in list_recorded():
         is_this_version = inputs.version.partition("+")[0] == __version__
-        return Writer(f"another build of `auditor`, {inputs.version},", load(""), is_this_version)
-    return Writer(f"release {release.name}", load(release.name), read_record(release.name).is_complete)
+        layout = Layout(sentences=sentences.update_wordings({}, _compare_with_catalog()))
+        return Writer(f"another build of `auditor`, {inputs.version},", layout, is_known=is_this_version)
+    is_complete = read_record(release.name).is_complete
+    return Writer(f"release {release.name}", load(release.name), is_known=is_complete, is_release=True)
 
 
 def read_record(release: str) -> LayoutRecord:
@@ -81,9 +85,7 @@ def list_folders(release: str) -> list[Path]:
 
 
 def load(release: str) -> Layout:
-    """Return the layout of a release. Without a release, it is that of another build of this version."""
-    if not release:
-        return Layout(sentences=sentences.update_wordings({}, _compare_with_catalog()))
+    """Return the layout of a release."""
     names = list_recorded()
     records = [read_record(name) for name in names[: names.index(release) + 1]]
     wordings = {pattern: earlier for record in records for pattern, earlier in record.sentences.items()}

@@ -80,7 +80,7 @@ def check(archive: BundleArchive, inputs: ExportInputs, writer: Writer, derived:
     differences = []
     for path in sorted(packed | derived.keys(), key=lambda path: ("/" in path, path != "index.html", path)):
         content = archive.content(path) if path in packed else None
-        if content and path == register.PATHS["json"] and writer.layout.folders:
+        if content and path == register.PATHS["json"] and writer.is_release:
             continue  # an earlier release lacked some fields, so the check of the register has compared it
         if difference := _find_difference(path, content, derived.get(path), writer.words):
             differences.append(f"{path}: {difference}")
@@ -94,7 +94,7 @@ def check(archive: BundleArchive, inputs: ExportInputs, writer: Writer, derived:
     if differences or writer.is_later:
         return unverified(writer, *shorten_lines(differences), READ_UNTIL_PROVEN)
     said = f"All {len(derived):,} pages, tables and workbooks were derived again, and match those in the bundle."
-    if writer.layout.folders:
+    if writer.is_release:
         said += f" They have the layout and the words of {writer.name}."
     return Check.proven(WHAT, said, details=list(_declarations(archive, inputs)))
 
@@ -104,7 +104,7 @@ def unverified(writer: Writer, *details: str) -> Check:
     hint = "Ask the organization for an export with this build."
     if writer.is_later:
         hint = "Use the version of `auditor` that wrote the bundle, or a later one."
-    elif writer.layout.folders:
+    elif writer.is_release:
         hint = f"To prove the pages of the bundle, verify it with {writer.name}. {INSTALL}"
     return Check(
         what=WHAT,

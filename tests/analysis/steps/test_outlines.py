@@ -77,6 +77,11 @@ def test_two_unknown_subcommands_have_different_questions_and_a_placeholder_in_t
     assert '{"SUBCOMMAND": {effect: deploy' in describe_step(first.command, "deploy", is_action=False)
 
 
+def test_only_a_known_subcommand_of_npm_is_kept_as_a_task(tmp_path):
+    tasks = evaluate(tmp_path, "npm otter\nnpm test\nnpm run walrus").actions.unread_tasks
+    assert [task.partition("#")[0] for task in tasks] == ["…", "test", "walrus"]
+
+
 def test_an_unknown_subcommand_for_a_database_still_names_the_schema():
     assert any(list_schema_commands(outline_command("zork db:otter")))
 

@@ -239,6 +239,16 @@ def test_results_that_rest_on_edited_marks_are_not_proven():
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize(("mark", "text"), [("pass", "rests on no result"), ("not_applicable", "no mark shows")])
+def test_a_mark_of_an_earlier_release_must_cite_its_results(tmp_path, mark, text):
+    run = stored_run("2.0.0")
+    table = run.report.readiness.with_cells(lambda cell: replace(cell, mark=mark, results=[]))
+    table = replace(table, overall=dict.fromkeys(table.overall, mark))
+    check = verify_run(tmp_path, replace(run, report=replace(run.report, readiness=table)), "2")
+    assert (check.state, text in " ".join(check.details)) == ("not proven", True)
+
+
+@pytest.mark.slow
 def test_a_run_of_this_build_cannot_state_format_1(tmp_path):
     assert verify_run(tmp_path, manipulations.new_run(0), "1").state == "wrong"
 

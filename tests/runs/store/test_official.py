@@ -55,7 +55,8 @@ def find_reason(monkeypatch):
     [
         ({"LOGNAME": "ada"}, "only a job on the default branch saves runs there"),
         ({"CI": "true"}, "the variable CI does not name a job"),
-        ({"CI": "true", "KUBERNETES_SERVICE_HOST": "kubernetes.invalid"}, ""),
+        ({"CI": "true", "KUBERNETES_SERVICE_HOST": "kubernetes.invalid"}, "the variable CI does not name a job"),
+        ({"KUBERNETES_SERVICE_HOST": "kubernetes.invalid"}, ""),
         (CRON, ""),
         (GOCDNEXT, ""),
         (GOCDNEXT | {"CI_PULL_REQUEST_KEY": "9"}, "the job runs for a pull request"),
