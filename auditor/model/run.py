@@ -75,6 +75,9 @@ class Provenance(Record, frozen=True, kw_only=True):
     official: bool | UnsetType = UNSET
     """Whether a job audited the committed files of the default branch, outside a pull request. Missing if this was not
     recorded."""
+    commits: list[str] | UnsetType = UNSET
+    """For an official run in a checkout: its commit, and then the ancestors that no earlier run has recorded. With them, a
+    later audit recognizes an outdated clone, which lacks the later commits."""
     credentials: str | UnsetType = UNSET
     """Short hash that is the same for runs with the same credentials for GitHub. Missing if GitHub was not read."""
 

@@ -1,5 +1,6 @@
 """A job saves its run only if its commit was the head of the default branch when it started."""
 
+from contextlib import chdir
 from dataclasses import replace
 from datetime import timedelta
 
@@ -67,6 +68,20 @@ def test_another_head_counts_although_github_does_not_show_the_earlier_ones(team
     go_back(team)
     team.github.order("/repos/*/activity", status=403)
     assert_stopped(team, team.audit(**CRON), NOT_LATEST)
+
+
+def test_without_github_a_commit_between_two_runs_is_outdated(team):
+    """The remote is a path, no run has audited this commit, and the clone lacks the later one."""
+    team.git("remote", "set-url", "origin", "/srv/pay.git")
+    team.audit("--offline", **CRON)
+    team.merge()
+    stale = team.home / "stale"
+    team.git("clone", "--no-local", str(team.folder), str(stale))
+    team.merge()
+    assert_saved(team, team.audit("--offline", **CRON), count=2)
+    with chdir(stale):
+        outcome = team.audit("--offline", "--store", str(team.store), **CRON)
+    assert_stopped(team, outcome, "Run `git pull --ff-only`", count=2)
 
 
 def test_commit_that_was_never_pushed_is_not_saved_whatever_the_variables_state(team):

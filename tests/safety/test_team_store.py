@@ -27,7 +27,7 @@ def audit_on_a_branch(team, *arguments, **variables):
 @pytest.mark.parametrize(
     ("audit", "reason"),
     [
-        (lambda team, **more: team.audit(**more), "only a job on the default branch saves runs there"),
+        (lambda team, **more: team.audit(**more), "only a job on the default branch saves runs, and no job is named"),
         (lambda team, **more: team.audit("--store", f"{team.store}/", **more), "only a job on the default branch"),
         (audit_on_a_branch, "the job runs for `fix`, and not for the default branch `main`"),
         (lambda team, **more: team.audit_in_job(**more), f"`{DEPLOY}` was changed without a commit"),

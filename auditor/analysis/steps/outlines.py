@@ -88,6 +88,11 @@ def outline_command(command: str, is_known: Callable[[str], bool] = lambda _: Fa
     return _outline_command(command, _Place(is_known))
 
 
+def outline_subcommand(word: str) -> str:
+    """Return a subcommand if it is a known word, and otherwise its hash."""
+    return word if _is_listed(word) else OMITTED + tag_omitted(word)
+
+
 def tag_path(path: str) -> str:
     """Return the hash that an outline has for an omitted path, or for any version of an omitted image."""
     return tag_omitted(split(path.rpartition("://")[2])[0])

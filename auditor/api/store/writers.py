@@ -31,7 +31,7 @@ from auditor.runs.store.origin import (
     Objection,
     decide_official,
     is_same_reader,
-    read_checkout,
+    list_audited_commits,
     select_official,
 )
 
@@ -49,7 +49,7 @@ class StoreWriter:
         official = select_official(runs)
         self._is_team_store = bool(official) or _is_team_place(store.objects.name, configuration)
         self._last = runs[-1].provenance if runs else None
-        commits = [commit for run in official if (commit := read_checkout(run).revision)]
+        commits = list(list_audited_commits(official))
         # GitHub is read only once, at the start, because a push during a long audit must not discard its run.
         self._known = KnownCommits(commits, functools.cache(self._read_heads))
 

@@ -10,6 +10,7 @@ import re
 import shlex
 from binascii import unhexlify
 from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
@@ -141,6 +142,14 @@ class Commits:
     def _read_commit(self, identity: str) -> Commit:
         commit: Commit = self._read_object(identity)
         return commit
+
+    def walk_first_parents(self, commit: str) -> Iterator[str]:
+        """Yield a commit and its ancestors on the same branch, as far as this clone has them."""
+        parents, pending = Parents(self), [to_object_id(commit)]
+        with suppress(KeyError):
+            while pending:
+                yield pending[0].decode()
+                pending = parents.get_parents(pending[0])
 
     def merge_bases(self, first: str, second: str) -> list[str]:
         """Return the merge bases of two commits. There is none for unrelated histories, and there can be several after

@@ -245,12 +245,12 @@ def _find_unfounded_marks(stored: Report) -> Iterator[str]:
             cited.update(cell.results)
             passed = (stored.results[index] for index in cell.results if stored.results[index].status == "pass")
             families = {PREREQUISITE_FAMILIES.get(stored.controls[each.control].prerequisite or 0) for each in passed}
-            if cell.mark == "pass" and family not in families:
+            if cell.mark == "pass" and family not in {*families, "migrations"}:  # this one can rest on facts alone
                 yield f"the ✓ of {row.name} for {family} rests on no result"
     for index, result in enumerate(stored.results):
         control = stored.controls[result.control]
         is_severe = result.status == "fail" and control.severity in {"critical", "high"}
-        if is_severe and control.prerequisite and index not in cited:
+        if is_severe and control.prerequisite and not result.repeats and index not in cited:
             yield f"no mark shows the finding {', '.join(result.key)}"
 
 

@@ -8,8 +8,9 @@ team's store.
 import hashlib
 import os
 from collections import Counter
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import closing, suppress
+from itertools import islice, takewhile
 from pathlib import Path
 from typing import NamedTuple
 
@@ -45,7 +46,7 @@ class KnownCommits(NamedTuple):
     """What others know about the default branch. A clone that was not pulled cannot show that it is outdated."""
 
     audited: Sequence[str] = ()
-    """The commits of the store's official runs, the latest last."""
+    """The commits of the store's official runs and their recorded ancestors, the latest last."""
     read_heads: Callable[[str, str], RecentHeads | None] = lambda *_: None
     """Reads GitHub for the remote and the commit of a checkout. Returns None if GitHub is not read, or has no answer."""
 
@@ -61,8 +62,8 @@ class Objection(NamedTuple):
 
 
 _NO_JOB = Objection(
-    "only a job on the default branch saves runs there",
-    "To keep your own runs, add `--store` with a new folder. In a cron job, set AUDITOR_JOB_NAME.",
+    "only a job on the default branch saves runs, and no job is named",
+    "In a cron job, set AUDITOR_JOB_NAME. To keep your own runs, add `--store` with a new folder.",
     is_fault=False,
 )
 _UNNAMED_JOB = Objection(
@@ -70,6 +71,8 @@ _UNNAMED_JOB = Objection(
     "In the job that audits the default branch, set AUDITOR_JOB_NAME. Anywhere else, unset CI or add --no-store.",
 )
 _NOTHING_KNOWN = KnownCommits()
+_MAX_COMMITS = 200
+"""Maximum number of commits that a run records."""
 
 
 def decide_official(
@@ -89,7 +92,28 @@ def decide_official(
             or _object_to_other_clones(audited)
         )
     has_uncommitted = any(each.state != "unreadable" for each in uncommitted)
-    return replace(provenance, uncommitted=has_uncommitted, official=objection is None), objection
+    commits = [] if objection else _list_new_commits(audited.root, known.audited)
+    return replace(provenance, uncommitted=has_uncommitted, official=not objection, commits=commits or UNSET), objection
+
+
+def _list_new_commits(root: Path, audited: Sequence[str]) -> list[str]:
+    """Return the commit of a checkout, and its ancestors that the store does not know. Empty outside of Git."""
+    if (top := git_root(root)) is None:
+        return []
+    known = set(audited)
+    with suppress(Unreadable), closing(Commits(top)) as commits:
+        head, *ancestors = islice(commits.walk_first_parents(commits.resolve("HEAD")), _MAX_COMMITS)
+        return [head, *takewhile(lambda commit: commit not in known, ancestors)]
+    return []
+
+
+def list_audited_commits(official: Iterable[Run]) -> Iterator[str]:
+    """Yield the commits that these runs have recorded, the latest last."""
+    for run in official:
+        if run.provenance is not None and run.provenance.commits:
+            yield from reversed(run.provenance.commits)
+        elif revision := read_checkout(run).revision:  # a run of an earlier release
+            yield revision
 
 
 def _object_to_branch(root: Path, trigger: Trigger, known: KnownCommits) -> Objection | None:
@@ -120,6 +144,8 @@ def _object_to_branch(root: Path, trigger: Trigger, known: KnownCommits) -> Obje
     if is_head:
         reason = f"the last official run has audited a later commit of the default branch `{branch}`"
     hint = f"Start a new job, or run `git fetch && git checkout --detach origin/{branch}` before the audit."
+    if checked_out == branch and not trigger.ref:  # a job that keeps its clone
+        hint = "Run `git pull --ff-only` before the audit."
     # If the CI system names no branch, the checkout shows whether the job is meant for another one.
     is_for_default = bool(trigger.ref) or checked_out in {"", branch, git_info(top).branch}
     return Objection(reason, hint, is_fault=is_for_default)

@@ -78,8 +78,8 @@ def test_two_unknown_subcommands_have_different_questions_and_a_placeholder_in_t
 
 
 def test_only_a_known_subcommand_of_npm_is_kept_as_a_task(tmp_path):
-    tasks = evaluate(tmp_path, "npm otter\nnpm test\nnpm run walrus").actions.unread_tasks
-    assert [task.partition("#")[0] for task in tasks] == ["…", "test", "walrus"]
+    tasks = evaluate(tmp_path, "npm otter\nnpm publish\nnpm run walrus").actions.unread_tasks
+    assert [task.partition("#")[0] for task in tasks] == ["…", "publish", "walrus"]
 
 
 def test_an_unknown_subcommand_for_a_database_still_names_the_schema():

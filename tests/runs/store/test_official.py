@@ -53,7 +53,7 @@ def find_reason(monkeypatch):
 @pytest.mark.parametrize(
     ("variables", "reason"),
     [
-        ({"LOGNAME": "ada"}, "only a job on the default branch saves runs there"),
+        ({"LOGNAME": "ada"}, "only a job on the default branch saves runs, and no job is named"),
         ({"CI": "true"}, "the variable CI does not name a job"),
         ({"CI": "true", "KUBERNETES_SERVICE_HOST": "kubernetes.invalid"}, "the variable CI does not name a job"),
         ({"KUBERNETES_SERVICE_HOST": "kubernetes.invalid"}, ""),

@@ -9,7 +9,7 @@ from auditor.analysis.steps.commands import launchers
 from auditor.analysis.steps.commands.checks import exit_codes, ineffective_checks, smoke_tests
 from auditor.analysis.steps.commands.checks.named_checks import Kind, find_named_checks
 from auditor.analysis.steps.context import JobContext
-from auditor.analysis.steps.outlines import outline_command
+from auditor.analysis.steps.outlines import outline_subcommand
 from auditor.analysis.tools.hooks.docker import compose
 from auditor.analysis.tools.loading import find_options, list_programs
 from auditor.analysis.vocabulary.purposes import find_action_tool, mentions, names_deployment, names_documentation
@@ -214,9 +214,7 @@ def _note_unread_tasks(command: Command, context: JobContext) -> None:
     is_subcommand = not tasks and command.name == "npm"  # npm starts a script by its name only after `run`
     tasks = tasks or [word for word in words[: None if has_many else 1] if word not in _BUILT_IN_TASKS]
     for task in filter(_TASK_NAME.fullmatch, tasks):
-        context.actions.unread_tasks.append(
-            outline_command(f"npm {task}").removeprefix("npm ") if is_subcommand else task
-        )
+        context.actions.unread_tasks.append(outline_subcommand(task) if is_subcommand else task)
 
 
 def runs_own_program(command: Command) -> bool:
