@@ -6,9 +6,10 @@ import pytest
 from auditor.api.projects import load_policies
 from auditor.errors import PolicyError
 from auditor.policy.check import errors_and_advice
-from auditor.policy.library import load
+from auditor.policy.library import load, load_stored
 from auditor.policy.scaffold import scaffold
 from tests import auditing
+from tests.policy.sources import SOURCE
 
 RULES = "# The resources to evaluate."
 STYLE = {
@@ -152,3 +153,8 @@ def test_a_removed_field_is_an_error_also_in_a_library(tmp_path, rule, library, 
     (tmp_path / "mine.rego").write_text(f"package lib.mine\n\n{library}\n")
     errors, _ = errors_and_advice(load([tmp_path]), only_users=True)
     assert any("`gate.overrides` was removed" in error.message for error in errors) == is_refused
+
+
+def test_the_policy_of_a_stored_run_can_name_a_removed_field():
+    source = SOURCE.replace("#   per:", "#   reads: [gate.overrides]\n#   per:")
+    assert load_stored({"controls/own/named.rego": source}).controls["own.named"].reads == ["gate.overrides"]

@@ -99,6 +99,17 @@ def test_each_signed_bundle_verifies_after_all_sentences_were_reworded(tmp_path)
     assert json.loads(done.stdout) == {name: [] for name in bundles.list_signed()}
 
 
+@pytest.mark.slow
+def test_a_register_with_two_values_for_a_key_is_refused(tmp_path):
+    """Another program could read the first value."""
+    files = making.read_zip(upgrades.read_bundle("2.0.0/evidence.zip"))
+    files["register/register.json"] = files["register/register.json"].replace(b"{", b'{"rows": [],', 1)
+    (tmp_path / "evidence.zip").write_bytes(manipulations.sign_again(files))
+    trusted = verifying.TrustAnchors(key=public_key(making.PUBLIC, "key"))
+    check = verifying.verify(tmp_path / "evidence.zip", trusted).checks[-1]
+    assert (check.what, check.state, "rows" in check.said) == ("register", "wrong", True)
+
+
 @pytest.fixture(
     scope="module", params=["this version", "2.0.0/evidence.zip", "1.3.0/adoption.zip", "1.1.0/approvals.zip"]
 )

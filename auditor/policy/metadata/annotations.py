@@ -10,6 +10,7 @@ from typing import Any, Literal
 import msgspec
 
 from auditor.errors import AnnotationError
+from auditor.evidence.upgrade.removed_fields import REMOVED_FIELDS
 from auditor.model.control import ABSENT, PARTS, Control, Link, Metadata, reads_table
 from auditor.model.evidence import KINDS, fields
 from auditor.model.record import Record
@@ -108,7 +109,8 @@ def _check(path: str, line: int, package: str, data: _Block) -> None:
         if kind not in KINDS and kind not in _SCOPE_KINDS:
             form = " (Use the form `TYPE`, `TYPE.FIELD`, or in `reads` and `looks_up` also `absent TYPE`.)"
             raise metadata_error(f"Unknown fact type `{kind}`{form if ' ' in kind else suggestion(kind, KINDS)}")
-        if kind in KINDS and field and field not in fields(kind):
+        # The policies of stored runs can name a removed field. `check` refuses other policies that read one.
+        if kind in KINDS and field and field not in fields(kind) and name not in REMOVED_FIELDS:
             raise metadata_error(f"The fact type `{kind}` has no field `{field}`{suggestion(field, fields(kind))}")
     if reads_table(names := [*custom.subjects, *marked]):
         if custom.prerequisite:

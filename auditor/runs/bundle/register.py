@@ -16,6 +16,7 @@ from auditor.model.layout import THIS_BUILD, Feature, Layout
 from auditor.model.readings import Reading, StoredReading
 from auditor.model.register import Register, RegisterSettings
 from auditor.model.run import Run
+from auditor.readers.oci.strict_json import InvalidContent, parse_object
 from auditor.reports.common import register as formats
 from auditor.reports.common.register import html, summary, xlsx
 from auditor.reports.json import encode_value
@@ -90,7 +91,10 @@ def render(register: Register, layout: Layout = THIS_BUILD) -> dict[str, bytes]:
 
 def _read_packed(archive: BundleArchive, manifest: Manifest) -> Register:
     """Return the register that a bundle states, in the current format. Raises the errors in `MALFORMED`."""
-    stored = msgspec.json.decode(archive.content(PATHS["json"]))
+    try:
+        stored = parse_object(archive.content(PATHS["json"]))
+    except InvalidContent as error:
+        raise InvalidBundle(f"{PATHS['json']} is invalid: {error}.") from None
     if manifest.format == FIRST_FORMAT:
         mark_standard_changes(stored)
     return msgspec.convert(stored, Register)

@@ -19,8 +19,6 @@ from auditor.reports.html.pages import mark_code
 from auditor.runs.bundle.sentences import PLACEHOLDER, fill, number_in_order
 from auditor.words import capitalize
 
-_REACH = 32_000
-"""Maximum number of characters of a value in a pattern. A cell of a workbook cannot be longer."""
 _NEARBY = 600
 """Number of characters around a difference whose words select the patterns to try. It also limits a value that no
 text of its pattern follows or precedes."""
@@ -174,8 +172,11 @@ def _remove_common_ends(pattern: str, wording: str) -> tuple[str, str]:
 
 def _find_matches(parts: Sequence[str], text: str, position: int) -> Iterator[tuple[int, int, list[str]]]:
     """Yield the start, the end and the values of each occurrence of a pattern at a position, the nearest first."""
-    reach = _REACH * (len(parts) - 1) if parts[0] else _NEARBY
-    earliest = max(position - reach - len(parts[0]) - _BY_CHANCE, 0)
+    if not parts[0]:
+        reach = _NEARBY
+    else:
+        reach = position if len(parts) > 1 else len(parts[0])
+    earliest = max(position - reach - _BY_CHANCE, 0)
     for start in list(_find_part(parts[0], text, earliest, position))[::-1][:_MAX_MATCHES]:
         for end, values in _match_rest(parts[1:], text, start + len(parts[0])):
             if end + _BY_CHANCE >= position:
@@ -187,7 +188,7 @@ def _match_rest(parts: Sequence[str], text: str, start: int) -> Iterator[tuple[i
     if not parts:
         yield start, []
         return
-    reach = _REACH if parts[0] else _NEARBY
+    reach = len(text) if parts[0] else _NEARBY
     for found in islice(_find_part(parts[0], text, start, start + reach), _MAX_MATCHES):
         for end, values in _match_rest(parts[1:], text, found + len(parts[0])):
             yield end, [text[start:found], *values]

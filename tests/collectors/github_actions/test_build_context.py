@@ -28,7 +28,7 @@ def list_contexts(collect_jobs):
         (f"{BUILD} -f api/Dockerfile .", "."),
         ("docker buildx build ./services/api/ --push -t acme/api:1", "services/api"),
         (f"{BUILD} --shm-size 1g api", "api"),
-        (f"{BUILD} api --shm-size 1g", UNSET),
+        (f"{BUILD} api --shm-size 1g", "api"),
         ("docker build -t local api\ndocker tag local acme/api:1\ndocker push acme/api:1", "api"),
         (f"cd services && {BUILD} api", "services/api"),
         (f"cd services/api\n{BUILD} ..", "services"),
