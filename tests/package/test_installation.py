@@ -40,7 +40,6 @@ def test_the_extras_are_those_of_the_package():
     declared = {
         name: needs for name, needs in project["optional-dependencies"].items() if name not in {"all", "dev", "test"}
     }
-    assert declared.pop("timestamp") == []
     assert {name: [requirement] for name, (_, requirement) in installation.EXTRAS.items()} == declared
 
 

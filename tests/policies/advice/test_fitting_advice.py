@@ -45,10 +45,10 @@ def test_the_runner_does_not_roll_back_another_server(tmp_path):
 
 
 def test_an_unread_command_after_the_failure_is_named(tmp_path):
-    deploy(tmp_path, step("shipit deploy"), CHECK, step("shipit back --yes", **FAILED))
+    deploy(tmp_path, step("shipit deploy"), CHECK, step("shipit revert --yes", **FAILED))
     [result] = (each for each in auditing.audit(tmp_path).results if each.control == SMOKE)
     assert result.status == "unknown"
-    assert "`shipit back` runs after a failure, and it is unknown" in str(result)
+    assert "`shipit revert` runs after a failure, and it is unknown" in str(result)
 
 
 @pytest.mark.parametrize("on_server", [False, True])
