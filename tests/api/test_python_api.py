@@ -60,7 +60,7 @@ def test_the_second_example_evaluates_the_example_organization(capsys):
 
 def test_the_stable_calls_outside_the_api_give_a_report(folder):
     (folder / "auditor.yaml").write_text("sources: {gocdnext: {}}\n")
-    calls = textwrap.dedent(PAGE.partition("also stable:\n\n")[2])
+    calls = textwrap.dedent(PAGE.partition("no other options:\n\n")[2])
     code = calls + "print(*(result.control for result in report.results if result.status == 'fail'))"
     failed = subprocess.run([PYTHON, "-I", "-c", code], cwd=folder, capture_output=True, text=True, check=True).stdout
     assert "duties.gate_quorum" in failed.split()
