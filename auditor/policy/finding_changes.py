@@ -67,8 +67,8 @@ def _compare_messages(
             return "worse"  # without `people`, an entry accepts only its own message
     if len(new) > len(fixed):
         return "worse"
-    new_messages = [set(current.findings[number].message.split()) for number in new]
-    fixed_messages = [set(message.split()) for message in fixed]
+    new_messages = [_split_words(current.findings[number].message) for number in new]
+    fixed_messages = [_split_words(message) for message in fixed]
     if any(any(words > fixed_words for fixed_words in fixed_messages) for words in new_messages):
         return "worse"
     before_sizes = _measure_lists(fixed)
@@ -76,6 +76,11 @@ def _compare_messages(
     if any(size > before_sizes.get(name, size) for name, size in now_sizes.items()):
         return "worse"
     return None if all(any(words < fixed for fixed in fixed_messages) for words in new_messages) else "fails otherwise"
+
+
+def _split_words(message: str) -> set[str]:
+    """Return the words of a message without commas, which come and go with the words next to them."""
+    return set(message.replace(",", " ").split())
 
 
 def _measure_lists(messages: list[str]) -> dict[str, int]:

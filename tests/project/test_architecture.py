@@ -92,7 +92,7 @@ def test_process_wide_caches_have_a_limit_in_bytes():
         frameworks.rules_of installation._authenticate_installation catalogue.load_manifests schema.file_schema
         plugins._inputs_by_variable evidence.fields fields._fields decode._fields serialize._fields
         loading.load_hook loading.load_tool prepared._hash_file sources._names sources._describe calls._load
-        exemptions.list_words fields._list_parents empty_fields._list_fields
+        exemptions.list_words fields._list_parents empty_fields._list_fields frameworks.frameworks
     """
     with_at_most_four_entries = "accounts.directory_of routes._list_changes"
     cache = r"(?:functools\.)?(?:lru_)?cache\b"

@@ -25,6 +25,7 @@ from auditor.model.ids import container_of, is_within, resource_id
 from auditor.model.place import Source
 from auditor.model.record import ORGANIZATION, Fact, group_by
 from auditor.model.report import AskedControl, Report, Result
+from auditor.model.titles import outline_title
 from auditor.sources import readers
 
 _ACTIVITY_FIELDS = frozenset({("branch", "changed"), ("branch", "created")})
@@ -135,6 +136,10 @@ class ChangedInputs(Struct, frozen=True, dict=True):
             (fact.before, fact.after)
         ):
             return False
+        if fact.field == "title" and fact.kind == "change":  # releases before 3.0 stored the whole title
+            old, new = (getattr(version, "title", "") or "" for version in _versions(changes, fact))
+            if outline_title(old) == outline_title(new) in {old, new}:
+                return False
         needs_own_source = fact.before in _MISSING or (change.origin == "history" and bool(fact.field))
         return not needs_own_source or not self._responses.isdisjoint(change.sources)
 

@@ -32,6 +32,7 @@ SOURCES = (
     "readers/text/__init__.py",
     "readers/text/regex.py",
     "readers/text/times.py",
+    "readers/timestamp_algorithms.py",
     "words.py",
 )
 """Files and folders of the package that determine the results."""
