@@ -283,7 +283,16 @@ OPTIONAL_SHEETS: dict[str, Sequence[Column]] = {
     ),
 }
 """Sheets that exist only if they have rows. They are the last ones."""
-OPTIONAL_PATHS = {name: f"tables/{name.lower().replace(' ', '-')}.csv" for name in OPTIONAL_SHEETS}
+OPTIONAL_PATHS = {
+    CONFIRMATIONS: "tables/confirmations.csv",
+    QUESTIONS: "tables/questions.csv",
+    COMPANY: "tables/company-controls.csv",
+    OBSERVATIONS: "tables/observations.csv",
+    READINESS: "tables/readiness.csv",
+    UPKEEP: "tables/upkeep.csv",
+    CONTAINERS: "tables/containers.csv",
+}
+"""Programs read these files, so a path stays the same if its sheet gets another name."""
 POPULATION_PATH, POPULATION_SHEET = "csv/CONTROL.csv", "CONTROL"
 FILES: dict[str, Sequence[Column]] = {
     POPULATION_PATH: (*POPULATION[:-1], _VERSION, POPULATION[-1]),
