@@ -4,6 +4,7 @@ import pytest
 
 from auditor.model.run import Provenance
 from auditor.runs.assessment.assessing import Options, assess
+from auditor.runs.bundle import layouts
 from auditor.runs.history import Names
 from auditor.runs.store import NewRun, Store
 from tests.safety.team import CONFIG
@@ -43,5 +44,5 @@ def test_runs_of_the_former_default_branch_count_and_those_of_other_branches_do_
     assert "✓ proven pages" in " ".join(checks.split())
     # A bundle of 2.0.0 left out both runs, and `verify` must derive the rows that it has.
     store = Store(str(team.store))
-    earlier = Options(framework="soc2-tsc-2017-2022", names=Names({}, dict), version="2.0.0")
+    earlier = Options(framework="soc2-tsc-2017-2022", names=Names({}, dict), layout=layouts.load("2.0.0"))
     assert assess(store, store.runs(), earlier).unofficial == [1, 2]

@@ -19,7 +19,7 @@ subcommand_words:
   podman: 2
 
 # Common words in subcommands, besides those in the catalog of tools.
-subcommands: [access, account, activate, add, addons, admin, alias, analyze, api, archive, artifact, assets, assume,
+subcommands: [access, account, activate, add, addons, admin, alias, am, analyze, api, archive, artifact, assets, assume,
   attach, auth, backup, bench, blob, branch, bucket, bump, bundle, cache, caller, cancel, change, changelog, checkout,
   cherry, clean, cleanup, clear, clippy, clone, close, cloudfront, cluster, collect, comment, commit, completion,
   compose, config, configure, connect, context, convert, copy, coverage, credentials, cron, disable, dispatch, doc,
@@ -28,9 +28,9 @@ subcommands: [access, account, activate, add, addons, admin, alias, analyze, api
   label, link, lock, log, logout, merge, mod, notify, open, pack, package, parameter, parameters, password, patch, pick,
   ping, plugin, post, pr, prepare, prune, pull, purge, put, python, query, rebase, refresh, register, reload, remote,
   remove, render, report, restart, restore, role, save, scale, seed, send, serve, server, service, set, sign, snapshot,
-  sourcemaps, ssm, start, stash, stop, storage, sts, submit, submodule, switch, tag, task, tidy, token, tool, trigger,
-  uninstall, update, upgrade, use, user, validate, value, verify, version, vet, view, wait, warm, watch, workflow,
-  write]
+  sourcemaps, ssm, start, stash, stop, storage, sts, submit, submodule, subtree, switch, tag, task, tidy, token, tool,
+  trigger, uninstall, update, upgrade, use, user, validate, value, verify, version, vet, view, wait, warm, watch,
+  workflow, write]
 
 # Programs whose first operand is data.
 without_subcommands: [awk, base64, bash, cat, echo, eval, grep, htpasswd, jq, printf, sed, sh, sshpass, test, tr]

@@ -61,7 +61,7 @@ def find_writer(inputs: ExportInputs, all_runs: Sequence[Run]) -> Writer:
     # An earlier layout shows less, so the runs of a later version must not get it.
     has_later_runs = any(parse_version(run.tool.get("version", "")) > version for run in all_runs)
     if release is None or has_later_runs or release.name not in list_recorded():
-        is_this_version = inputs.version.partition("+")[0] == __version__
+        is_this_version = bool(inputs.build) and inputs.version.partition("+")[0] == __version__
         layout = Layout(sentences=sentences.update_wordings({}, _compare_with_catalog()))
         return Writer(f"another build of `auditor`, {inputs.version},", layout, is_known=is_this_version)
     is_complete = read_record(release.name).is_complete

@@ -86,7 +86,7 @@ def find_difference(packed: bytes, derived: bytes, words: Rewording) -> str:
 
 
 def _differences(actual: Workbook, expected: Workbook, words: Rewording) -> Iterator[str]:
-    if len(actual.sheets) != len(expected.sheets):
+    if len(actual.sheets) != len(expected.sheets) or not all(map(words.is_same, actual.sheets, expected.sheets)):
         for name in sorted(actual.sheets.keys() ^ expected.sheets.keys()):
             yield f"sheet `{name}` is {'added' if name in actual.sheets else 'missing'}"
     for sheet in actual.parse("xl/workbook.xml").iter(f"{_MAIN}sheet"):

@@ -262,7 +262,9 @@ def test_an_outsider_reads_only_the_public_owners(tmp_path):
     assert evidence.team["organization/owners/my-org"].complete is None
 
 
-def test_earlier_recordings_keep_their_exit_code_and_match_their_evidence(tmp_path):
+def test_earlier_recordings_keep_their_exit_code_and_match_their_evidence(tmp_path, monkeypatch):
+    monkeypatch.setattr("auditor.collect.settings.evaluates_titles", lambda _: True)  # as earlier versions did
+
     def remove_lists(answers):
         for request in [key for key in answers if any(word in key for word in ("/teams", "/members", "/collab"))]:
             del answers[request]

@@ -181,7 +181,7 @@ def test_progress_and_one_line_without_a_terminal(run, github, monkeypatch):
     steps = []
     monkeypatch.setattr(common.Progress, "__call__", lambda _, step: steps.append(step))
     assert "GitHub" not in run(ADA).err
-    assert any(re.search(r"github 2/6: needs 60 requests, 4,9\d\d left, reset 04:00 UTC", step) for step in steps)
+    assert any(re.search(r"github 2/6: needs 56 requests, 4,9\d\d left, reset 04:00 UTC", step) for step in steps)
     github.refill()
     github.limit = 85
     assert run(BO).err.count("unread repositories of my-org need about") == 1

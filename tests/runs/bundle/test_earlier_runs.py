@@ -136,12 +136,12 @@ def forge(report, choose):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("seed", range(8))
-@pytest.mark.parametrize("form", ["1", "2"])
+@pytest.mark.parametrize("form", ["1", "2", "3"])
 def test_a_better_or_missing_result_is_refused(tmp_path, form, seed):
     if form == "1":
         run = stored_run(["1.3.0", "1.1.0", RELEASE, "1.2.0"][seed % 4])
     else:
-        run = stored_run("2.0.0") if seed % 2 else manipulations.new_run(1)
+        run = stored_run("2.0.0") if form == "2" else manipulations.new_run(1)
     report = forge(run.report, random.Random(seed))
     run = replace(run, report=report, report_sha256=manipulations.report_format.sha256(report))
     store = save_run(tmp_path, run, form)
@@ -289,7 +289,7 @@ def test_added_policy_text(tmp_path, release, added, state, text):
     modules = {**run.policies, **{path: run.policies.get(path, "") + more for path, more in added.items()}}
     report = replace(evaluation.evaluate(run.evidence, library.load_stored(modules)), tool=run.report.tool)
     run = replace(run, policies=modules, report=report, report_sha256=manipulations.report_format.sha256(report))
-    check = verify_run(tmp_path, run, "1" if release else "2")
+    check = verify_run(tmp_path, run, "1" if release else "3")
     assert (check.state, text in " ".join(check.details)) == (state, True)
 
 

@@ -92,6 +92,7 @@ def test_verify_finds_a_changed_register(run, tmp_path):
         ),
         "deviations removed": edit_json(files, REGISTER, remove_deviations),
         "text": edit_json(files, REGISTER, reword),
+        "text of another build": edit_json(other_build, REGISTER, reword),
         "approver": edit_json(other_build, REGISTER, lambda found: found["rows"][0]["reviews"][0].update(by="eve")),
         "marks removed": edit_json(other_build, REGISTER, lambda found: found.update(marked=[])),
         "review": edit_json(other_build, REGISTER, lambda found: found["marked"][0].update(review="approved")),
@@ -106,7 +107,6 @@ def test_verify_finds_a_changed_register(run, tmp_path):
         forged, "wrong"
     )
     assert verify(run, tmp_path, {**files, "register/register.html": b"<p>All passed"})["state"] == "wrong"
-    assert "Its texts differ" in verify(run, tmp_path, edit_json(other_build, REGISTER, reword), -2)["details"][-1]
 
 
 @pytest.mark.slow

@@ -223,7 +223,7 @@ def test_removed_last_run_of_unsigned_bundle(tmp_path):
         (lambda data: data[:-100], "incomplete"),
         (lambda data: b"", "incomplete"),
         (change_files(remove_file(MANIFEST), anew=False), "there is no manifest.json"),
-        (change_files(lambda files: {**files, MANIFEST: b'{"format":"3"}'}, anew=False), "has format 3"),
+        (change_files(lambda files: {**files, MANIFEST: b'{"format":"4"}'}, anew=False), "has format 4"),
     ],
     ids=["cut off", "empty", "another zip", "a later format"],
 )

@@ -4,10 +4,12 @@ import contextlib
 import functools
 import hashlib
 import json
+import os
 import shutil
 import tarfile
 import tempfile
 from pathlib import Path
+from unittest import mock
 
 from auditor.cli import cli
 from auditor.cli.execution import run_guarded
@@ -54,7 +56,8 @@ def mixed_bundle() -> bytes:
         previous = hashlib.sha256(Path("store", record_path(2)).read_bytes()).hexdigest()
         record = json.loads(Path("later/store", record_path(2)).read_bytes()) | {"number": 3, "previous": previous}
         Path("store", record_path(3)).write_text(json.dumps(record))
-        for command in ("upgrade", "audit"):
-            assert run_guarded(cli, [command, "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z"]) == 0
+        with mock.patch.dict(os.environ, AUDITOR_JOB_NAME="nightly"):
+            for command in ("upgrade", "audit"):
+                assert run_guarded(cli, [command, "--replay", "answers", "--as-of", "2026-11-25T14:30:00Z"]) == 0
         assert run_guarded(cli, ["export"]) == 0
         return Path("evidence.zip").read_bytes()

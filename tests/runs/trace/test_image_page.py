@@ -37,7 +37,7 @@ def test_complete_trace():
     ]
     assert ("", f"commit {images.MERGED}", "") in page["Built from"]
     assert [(state, text.partition(", merged")[0]) for state, text, _ in page["Approved"]] == [
-        ("pass", "#12 refactor: drop the column that nobody reads, by example-bo, approved by example-dina")
+        ("pass", "#12, by example-bo, approved by example-dina")
     ]
     assert page["Released by"][0][1].startswith("my-org/pay#release: build (builds, publishes), trivy-image (scans)")
     assert page["Released by"][1][1] == "my-org/pay#prod/deploy-prod deploys to prod after approve-prod (3 approvals)"

@@ -59,7 +59,7 @@ STEPS = {
     "git show for notes": (["git show origin/config:a.md > notes.md", "git show HEAD~1:a.yaml > v.yaml", VALUES], set()),
     "git cat-file": (["git cat-file -p origin/config:a.sh | sh"], {"code ref config"}),
     "git archive": (["git archive --format tar origin/config | tar x", HELM], {"code ref config"}),
-    "gh api": (["gh api -X GET repos/my-org/b/contents/a -f ref=next > v.json", f"{HELM} -f v.json"], {"script ref https://api.github.com/repos/my-org/b/contents/a?ref=next"}),
+    "gh api": (["gh api -X GET repos/my-org/b/contents/a -f ref=next > v.json", f"{HELM} -f v.json"], {"script ref https://api.github.com/…#139ea2302e9ef3a9@next"}),
     "token of a clone": (['git clone "https://x:$KEY@github.com/my-org/b"', HELM], {"code ref my-org/b"}),
     "image from the event": ([f'kubectl set image -n prod deploy/pay "pay={IMAGE}@$(jq -r .inputs.text $GITHUB_EVENT_PATH)"'], {"image starter"}),
     "image through an output": (
