@@ -116,7 +116,7 @@ def _records(store):
 
 
 def _set_later_store_format(store):
-    (store.objects.root / "auditor-store.json").write_text('{"format":"3","organization":"my-org","more":1}')
+    (store.objects.root / "auditor-store.json").write_text('{"format":"4","organization":"my-org","more":1}')
 
 
 def _add_unknown_field(store):
@@ -158,7 +158,7 @@ def _replace_store_file(store):
 @pytest.mark.parametrize(
     ("spoil", "says", "hint"),
     [
-        (_set_later_store_format, "it has format 3", "Install a later release"),
+        (_set_later_store_format, "it has format 4", "Install a later release"),
         (_add_unknown_field, "not a valid record for this version", "later one"),
         (_remove_first_record, "00000001.json is missing", "auditor store verify"),
         (_remove_contents, "is missing", "auditor store verify"),

@@ -164,8 +164,8 @@ def test_verify_accepts_unchanged_store(place, new):
 def test_a_run_of_a_later_format_names_the_release_to_install(tmp_path, new):
     Store(str(tmp_path)).add(new())
     [record] = (tmp_path / "runs").iterdir()
-    later = msgspec.json.decode(record.read_bytes()) | {"format": "3", "tool": {"version": "3.1.0"}}
+    later = msgspec.json.decode(record.read_bytes()) | {"format": "4", "tool": {"version": "4.1.0"}}
     record.write_bytes(msgspec.json.encode(later))
-    with pytest.raises(StoreError, match="it has format 3") as raised:
+    with pytest.raises(StoreError, match="it has format 4") as raised:
         Store(str(tmp_path)).runs()
-    assert raised.value.hint == "Install `auditor` 3.1.0 or later."
+    assert raised.value.hint == "Install `auditor` 4.1.0 or later."
