@@ -102,8 +102,9 @@ def _list_new_commits(root: Path, audited: Sequence[str]) -> list[str]:
         return []
     known = set(audited)
     with suppress(Unreadable), closing(Commits(top)) as commits:
-        head, *ancestors = islice(commits.walk_first_parents(commits.resolve("HEAD")), _MAX_COMMITS)
-        return [head, *takewhile(lambda commit: commit not in known, ancestors)]
+        if head := commits.resolve("HEAD"):  # a new repository has no commit
+            ancestors = islice(commits.walk_first_parents(head), 1, _MAX_COMMITS)
+            return [head, *takewhile(lambda commit: commit not in known, ancestors)]
     return []
 
 
