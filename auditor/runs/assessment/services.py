@@ -110,7 +110,13 @@ def _create_state(
     if service is None:
         return state
     is_open = bool(service.open_paths)
-    declared = {describe_assumption(system) for system in service.list_systems("declared")}
+    # `other_systems` has these assumptions. They are found by their entry, because a stored text can have other words.
+    declared = {
+        each.text
+        for system in service.list_systems("declared")
+        for each in service.assumptions or ()
+        if each.at == system.at and system.name in each.text
+    }
     by_evidence = (
         services.describe_number(service, 0) if is_open else services.describe_interval(service.least, service.most)
     )

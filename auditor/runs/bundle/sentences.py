@@ -21,6 +21,7 @@ SOURCES = (
     "analysis/*.py",
     "analysis/questions/**/*.py",
     "analysis/readiness/**/*.py",
+    "analysis/scope/*.py",
     "compare/*.py",
     "evidence/upgrade/*.py",
     "model/**/*.py",
