@@ -236,7 +236,7 @@ MANIPULATIONS = {
             edited(PAGE_NOTE, claim_other_build), "pages", "wrong", "index.html: line .* has `<p>All findings",
         ),
         "added sentence, no inputs": (
-            edited(PAGE_NOTE, remove_file(INPUTS)), "pages", "wrong", "index.html: line .* has `<p>All findings",
+            edited(PAGE_NOTE, remove_file(INPUTS)), "pages", "not proven", "may have been edited.*index.html",
         ),
         "added sentence, layout of an earlier release": (
             edited(PAGE_NOTE, claim_version("2.0.0")), "pages", "not proven", "another build of `auditor`, 2.0.0",
