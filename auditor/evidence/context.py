@@ -193,7 +193,7 @@ def _no_progress(_: str) -> None:
 
 
 type StoredWords = Literal["known", "2.0.0", "all"]
-"""`known`: those with a meaning. `2.0.0`: also subcommands and paths that only look like ones, as in this release.
+"""`known`: those with a meaning. `2.0.0`: also subcommands and paths that only look like ones, as that release did.
 `all`: whole commands, as in format 1. `auditor upgrade` needs the last two for earlier fingerprints, and stores nothing
 of this evidence."""
 

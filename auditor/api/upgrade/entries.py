@@ -210,7 +210,7 @@ class _Upgrade:
         # A confirmation that was not converted also lapses in that commit, but was no finding then.
         entries = {key: entry for key, entry in found.items() if not entry.subject.startswith(CONFIRMATIONS)} | kept
         if any(summary.list_remaining(self._apply(entries), self._options)):
-            if not starts:  # without a remaining problem, nobody has to look for the commit
+            if not starts:  # without a remaining problem, no one has to look for the commit
                 missing = summary.describe_starts(configuration, history, starts, self._options)
                 self.outcome.open.append(" ".join(missing))
             command = f"auditor audit{self._options}"

@@ -3,7 +3,8 @@
 All readers call `upgrade` before they build records, so the other modules know only the current format. The steps work
 on plain JSON, and their texts are copies of what was stored: do not change them when you reword a message.
 
-Format 1 is that of all releases up to 1.3.0, and format 2 that of 2.0.0. If you change a stored record, add a step to one of these modules:
+Format 1 is that of all releases up to 1.3.0, and format 2 that of 2.0.0. If you change a stored record, add a
+step to one of these modules:
 
 - `facts`: the facts in the evidence
 - `questions`: gaps, assumptions and uncertain findings, in both the evidence and the report

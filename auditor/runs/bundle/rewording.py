@@ -107,9 +107,8 @@ class Rewording:
                 best, most_equal, attempts = text, equal, 0
             for changed in set(self._replace_at(text, equal)) - seen:
                 seen.add(changed)
-                if changed.startswith(
-                    stored[: max(equal - _BY_CHANCE, 0)]
-                ):  # a second one may be needed to get further
+                # Keep a replacement that does not get further, because a second one can complete it.
+                if changed.startswith(stored[: max(equal - _BY_CHANCE, 0)]):
                     heapq.heappush(pending, (-_count_equal(changed, stored), changed))
         return best
 

@@ -21,7 +21,7 @@ SHA256 = "2.16.840.1.101.3.4.2.1"
 
 
 class WeakTimestamp(InvalidBundle):
-    """A timestamp that proves nothing because of its algorithms, although nobody may have changed it."""
+    """A timestamp that proves nothing because of its algorithms, even if it is unchanged."""
 
 
 class Timestamp(Struct, frozen=True):
